@@ -17,9 +17,20 @@ struct MomentTableTests {
         set.samples.filter { $0.prompt != nil }.map { "\($0.id) \($0.video?.fileName ?? "")" }.sorted()
     }
 
+    /// Most tables here omit some of the files, which is a warning about the folder.
+    private func tableWarnings(_ set: TestSetFiles) -> [String] {
+        set.warnings.filter { !$0.hasPrefix("\(data.root)/set:") }
+    }
+
     private func expectQuestion(about table: String, _ route: Dataset.Route = .data) {
         let error = #expect(throws: TestSetError.self) { try data.read(table, route) }
         #expect(error?.exitCode == 64)
+    }
+
+    @Test func eachAdviceOnColumnsWithoutAUnitWorks() throws {
+        try data.write("video,prompt,start,end\na.mkv,it runs,5,9", to: "set/scenes.csv")
+        let videos = try PrintedAdvice.followed(at: data.root + "/set").map(\.[0].video?.fileName)
+        #expect(videos == ["a.mkv#ms=5000-9000", "a.mkv#frames=5-9", "a.mkv"])
     }
 
     @Test(arguments: Dataset.Route.allCases) func idsDependOnNeitherPromptsNorOrder(route: Dataset.Route)
@@ -80,7 +91,7 @@ struct MomentTableTests {
     func plainHeadersAreApplied(headers: String, cells: String, fragment: String) throws {
         let set = try data.read("video,prompt,\(headers)\na.mkv,it runs,\(cells)", .data)
         #expect(set.samples.map(\.video?.fileName) == ["a.mkv#\(fragment)"])
-        #expect(set.warnings == [])
+        #expect(tableWarnings(set) == [])
     }
 
     @Test(arguments: [
@@ -107,7 +118,7 @@ struct MomentTableTests {
 
         let stated = try data.read(table, .data, columns: roles)
         #expect(stated.samples.map(\.video?.fileName) == ["a.mkv#\(fragment)"])
-        #expect(stated.warnings == [])
+        #expect(tableWarnings(stated) == [])
     }
 
     @Test(arguments: Dataset.Route.allCases) func spansOfOneFilmStopUnderAnyNames(route: Dataset.Route) {
@@ -132,14 +143,14 @@ struct MomentTableTests {
     ) throws {
         let set = try data.read("video,prompt,\(headers)\nc.mkv,it runs,1,3\nd.mkv,it sits,417,419", .data)
         #expect(moments(set) == ["c c.mkv", "d d.mkv"])
-        #expect(set.warnings == [])
+        #expect(tableWarnings(set) == [])
     }
 
     @Test func aStartBeyondTheEndIsNeverTheBeginning() throws {
         let set = try data.read(
             "video,prompt,start_time,end_time\na.mkv,it runs,5,7\nb.mkv,it sits,50,52", .data)
         #expect(moments(set) == ["a@5s a.mkv#ms=5000-7000", "b@50s b.mkv#ms=50000-52000"])
-        #expect(set.warnings.count == 1)
+        #expect(tableWarnings(set).count == 1)
     }
 
     @Test func noUnitIsGuessedAndNoCellIsSkipped() throws {

@@ -31,6 +31,7 @@ struct PrintedAdvice {
             case "--include": options.include.append(value)
             case "--exclude": options.exclude.append(value)
             case "--prompts": options.prompts = value
+            case "--reference": options.references = [value]
             case "--prompt-column": options.promptColumn = value
             case "--key-column": options.keyColumn = value
             case "--match": options.match = SampleMatching.Choice(rawValue: value)

@@ -122,7 +122,10 @@ final class TestSetTableTests {
         let stated = try data.read(table, .data, columns: [.prompt: "label", .category: "template"])
         #expect(stated.samples.map(\.id) == ["7", "1900"])
         #expect(stated.samples.map(\.prompt) == ["pushing the box 7", "pushing the box 1900"])
-        #expect(stated.warnings == [])
+        #expect(
+            stated.counts.typedNotes.facts.map(\.kind) == [
+                .filesWithoutRow(count: 1, examples: ["5000.webm"])
+            ])
         #expect(stated.counts.notes.contains { $0.contains("1998 of 2000") })
         #expect(stated.counts.leftOut.map(\.count) == [1])
     }

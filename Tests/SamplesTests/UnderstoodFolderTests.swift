@@ -31,14 +31,19 @@ struct UnderstoodFolderTests {
     }
 
     /// A field of random blocks. Images of one scene are its frames if their shifts rise.
-    private func writeImage(_ file: String, scene: Int, shift: Int = 0, contrast: Int = 120) throws {
+    private func image(ofScene scene: Int, shift: Int, contrast: Int = 120) -> RGBImage {
         let pixels = (0..<32 * 32).flatMap { position -> [UInt8] in
             let block = (position % 32 + shift) / 8 + 31 * (position / 32 / 8) + 997 * scene
             let level = (block &* block &* 7919 &+ block &* 104_729) % 1009 * contrast / 1009
             return Array(repeating: UInt8(60 + level), count: 3)
         }
+        return RGBImage(width: 32, height: 32, pixels: pixels)
+    }
+
+    private func writeImage(_ file: String, scene: Int, shift: Int = 0, contrast: Int = 120) throws {
         try data.write(to: file)
-        try PNGWriter.write(RGBImage(width: 32, height: 32, pixels: pixels), to: "\(data.root)/\(file)")
+        try PNGWriter.write(
+            image(ofScene: scene, shift: shift, contrast: contrast), to: "\(data.root)/\(file)")
     }
 
     private func writeFrames(in folder: String, scene: Int) throws {
@@ -125,6 +130,64 @@ struct UnderstoodFolderTests {
         #expect(try prompts(read("/{sample}/start.png").samples) == Self.described)
     }
 
+    @Test(arguments: [Dataset.Route.data, .prompts, .inFolder, .asMetadata])
+    func aFileWithoutARowIsNamedHoweverTheTableIsGiven(route: Dataset.Route) throws {
+        try data.write(to: "set/a.png", "set/b.png", "set/logo.png")
+        #expect(
+            try facts(data.read(Self.table, route)) == [.filesWithoutRow(count: 1, examples: ["logo.png"])])
+    }
+
+    @Test func aFileThatAManifestOmitsIsNamed() throws {
+        try data.write(to: "set/a.png", "set/b.png", "set/logo.png")
+        try data.write(Self.table, to: "set/manifest.csv")
+        #expect(try facts(read()) == [.filesWithoutRow(count: 1, examples: ["logo.png"])])
+    }
+
+    // MARK: - Columns that group the rows
+
+    private func groupedTable(of files: [String], by cells: [String] = ["toys", "toys", "sea", "sea"])
+        -> String
+    {
+        "file,prompt,domain\n" + zip(files, cells).map { "\($0),it moves on,\($1)\n" }.joined()
+    }
+
+    @Test(arguments: Dataset.Route.allCases) func aColumnThatGroupsTheRowsGivesTheCategories(
+        route: Dataset.Route
+    ) throws {
+        let files = ["a.mp4", "b.mp4", "c.mp4", "d.mp4"]
+        for file in files { try data.write(file, to: "set/\(file)") }
+        let samples = try data.read(groupedTable(of: files), route).samples
+        #expect(samples.map(\.id) == ["a", "b", "c", "d"])
+        #expect(samples.map(\.category) == ["toys", "toys", "sea", "sea"])
+        #expect(try data.scored(prompts: groupedTable(of: files)).map(\.category) == samples.map(\.category))
+    }
+
+    @Test(arguments: Dataset.Route.allCases) func foldersGoBeforeSuchAColumn(route: Dataset.Route) throws {
+        let files = ["fast/a.png", "slow/b.png", "fast/c.png", "slow/d.png"]
+        for file in files { try data.write(to: "set/\(file)") }
+        #expect(
+            try Set(data.read(groupedTable(of: files), route).samples.map(\.category)) == ["fast", "slow"])
+    }
+
+    @Test(arguments: [
+        (["w", "x", "y", "z"], nil), (["1", "1", "2", "2"], nil), (["x", "x", "y", "y"], "none"),
+    ])
+    func namesNumbersAndADeclinedColumnGiveNoCategories(cells: [String], stated: String?) throws {
+        let files = ["a.png", "b.png", "c.png", "d.png"]
+        for file in files { try data.write(to: "set/\(file)") }
+        let columns: [ColumnRole: String] = stated.map { [.category: $0] } ?? [:]
+        let samples = try data.read(groupedTable(of: files, by: cells), .data, columns: columns).samples
+        #expect(Set(samples.map(\.category)) == [Manifest.defaultCategory])
+    }
+
+    @Test func aListOfCategoriesIsAQuestionWhoseAnswersWork() throws {
+        try data.write(to: "set/a.png")
+        try data.write(
+            #"[{"image": "a.png", "prompt": "it runs", "category": ["x", "y"], "shelf": "toys"}]"#,
+            to: "set/manifest.json")
+        #expect(try PrintedAdvice.followed(at: set).map(\.[0].category) == ["toys", "x+y", "all"])
+    }
+
     // MARK: - Unexplained evidence
 
     @Test(arguments: [[], ["images"]])
@@ -153,6 +216,43 @@ struct UnderstoodFolderTests {
             to: "set/about/all.csv")
         let first = try #require(try PrintedAdvice.followed(at: set).first)
         #expect(prompts(first) == ["01_still_ball: a red ball rolls", "02_still_boat: a boat sails on"])
+    }
+
+    @Test func theAdviceOnOneOfSeveralFoldersNamesTheVideosThatStartWithItsImages() throws {
+        for (scene, name) in ["01_#_ball", "02_#_boat"].enumerated() {
+            try writeImage("set/stills/\(name.replacing("#", with: "still")).png", scene: scene)
+            for (kind, shift) in ["earlier": 3, "later": 0] {
+                let file = "set/\(kind)/\(name.replacing("#", with: kind)).gif"
+                try data.write(to: file)
+                let frames = (0..<2).map { image(ofScene: scene, shift: shift + $0) }
+                try GIFWriter.write(frames, to: "\(data.root)/\(file)", framesPerSecond: 10)
+            }
+        }
+        try data.write(
+            "scenario,description\n01_ball.mp4,a red ball rolls\n02_boat.mp4,a boat sails on",
+            to: "set/about/all.csv")
+        var options = InputOptions()
+        options.checksFrames = true
+        let advice = try #require(try PrintedAdvice.all { try TestSetFiles(at: set, options: options) }.first)
+        let advised = try advice.applied(to: options)
+        #expect(advised.references == [set + "/later"])
+
+        let samples = try TestSetFiles(at: #require(advice.testSet), options: advised).samples
+        let names = try VideoSet(references: advised.references).samples.map(\.matchingNames[0])
+        #expect(try SampleMatching(samples, with: names, for: .clips).partners == [[0], [1]])
+    }
+
+    @Test func thePromptInTheFolderOfAnExcludedSampleIsNoEvidence() throws {
+        for (name, prompt) in Self.prompts {
+            try data.write(to: "set/\(name)/start.png")
+            try data.write(#"{"prompt": "\#(prompt)"}"#, to: "set/\(name)/prompt.json")
+        }
+        try data.write(to: "set/c/other.png")
+        try data.write(#"{"prompt": "a kite flies away"}"#, to: "set/c/prompt.json")
+        #expect(
+            try read { $0.include = ["start"] }.samples.map(\.prompt) == [
+                "a red ball rolls", "a boat sails on",
+            ])
     }
 
     @Test(arguments: [
@@ -266,6 +366,18 @@ struct UnderstoodFolderTests {
             try VideoSet(models: [set], options: $0.applied(to: InputOptions())).samples.map(\.id)
         }
         #expect(readings == [["ant_pred", "bee_pred"], ["ant_gt", "ant_pred", "bee_gt", "bee_pred"]])
+    }
+
+    @Test(arguments: [2, 3]) func theOrderOfImagesIsAdvisedOnlyIfItMatchesThem(imageCount: Int) throws {
+        for name in ["ant", "bee"] { try data.write(name, to: "set/\(name).mp4") }
+        for (scene, name) in ["x", "y", "z"].prefix(imageCount).enumerated() {
+            try writeImage("images/\(name).png", scene: scene)
+        }
+        let images = data.root + "/images"
+        let error = try #require(throws: TestSetError.self) { try VideoSet(models: [set], images: images) }
+        let works = (try? VideoSet(models: [set], images: images, by: .order)) != nil
+        #expect(works == (imageCount == 2))
+        #expect("\(error)".contains("--match order") == works)
     }
 
     // MARK: - What the user states

@@ -11,6 +11,7 @@ package struct InputQuestion: Sendable, Equatable {
         case include(String)
         case exclude(String)
         case prompts(String)
+        case reference(String)
         case column(ColumnRole, String)
         case match(SampleMatching.Choice)
     }
@@ -44,6 +45,16 @@ package struct InputQuestion: Sendable, Equatable {
 
     var isTried: Bool { answers.allSatisfy { $0.outcome != nil } }
 
+    /// The roles that its answers give to columns.
+    private var roles: Set<ColumnRole> {
+        var roles: Set<ColumnRole> = []
+        for case .column(let role, _) in answers.flatMap(\.changes) { roles.insert(role) }
+        return roles
+    }
+
+    var isAboutCategories: Bool { roles == [.category] }
+    var isAboutMoments: Bool { !roles.isEmpty && roles.isSubset(of: ColumnRole.ofMoments) }
+
     private static let mostPrintedAnswers = 8
 
     /// Keeps the answers with which the files can be read, each with the samples and prompts that it gives.
@@ -51,10 +62,13 @@ package struct InputQuestion: Sendable, Equatable {
     /// - Parameter noun: what the outcomes call a sample.
     package func tried(counting noun: String = "sample", with read: Reader) -> InputQuestion {
         var question = self
-        let trials = Trials(of: answers, with: read)
+        let trials = Trials(of: answers, with: read, mayStopEarly: true)
         let readings = trials.readings.uniqued { $0.samples.map(\.inputs) }
         if readings.isEmpty, remedy == nil, let failure = trials.failure, !failure.hasPrefix(problem) {
             question.remedy = "before an option can settle that, this must be corrected: \(failure)"
+        }
+        if trials.hasStoppedEarly, remedy == nil {
+            question.remedy = "name a smaller folder; this one is too large to try further options"
         }
         question.answers = readings.prefix(Self.mostPrintedAnswers).map { reading in
             var answer = reading.answer
@@ -85,17 +99,22 @@ extension InputQuestion {
         private(set) var readings: [Reading] = []
         /// Why the first answer that cannot be completed has failed.
         private(set) var failure: String?
+        private(set) var hasStoppedEarly = false
+        private let mayStopEarly: Bool
         /// Every trial reads the whole folder again.
         private var remainingTrials = 30
 
         private static let mostFurtherQuestions = 2
 
-        init(of answers: [Answer], with read: Reader) {
+        /// - Parameter mayStopEarly: whether one working answer is enough for a very large folder.
+        init(of answers: [Answer], with read: Reader, mayStopEarly: Bool = false) {
+            self.mayStopEarly = mayStopEarly
             for answer in answers { add(answer, furtherQuestions: 0, read) }
         }
 
         private mutating func add(_ answer: Answer, furtherQuestions: Int, _ read: Reader) {
-            guard remainingTrials > 0 else { return }
+            if mayStopEarly, !readings.isEmpty, ReadingCache.isExhausted { hasStoppedEarly = true }
+            guard remainingTrials > 0, !hasStoppedEarly else { return }
             remainingTrials -= 1
             do {
                 readings.append(Reading(answer: answer, samples: try read(answer.changes)))
@@ -152,6 +171,7 @@ extension InputQuestion.Change {
         switch self {
         case .testSet: "test set"
         case .prompts: "--prompts"
+        case .reference: "--reference"
         case .match: "--match"
         case .column(let role, _): "--column \(role.rawValue)"
         case .include, .exclude: words ?? ""
@@ -165,6 +185,7 @@ extension InputQuestion.Change {
         case .include(let pattern): "--include \(pattern.inSingleQuotes)"
         case .exclude(let pattern): "--exclude \(pattern.inSingleQuotes)"
         case .prompts(let path): "--prompts \(ShellText.quoted(path))"
+        case .reference(let path): "--reference \(ShellText.quoted(path))"
         case .column(.prompt, let header): "--prompt-column \(ShellText.quoted(header))"
         case .column(.key, let header): "--key-column \(ShellText.quoted(header))"
         case .column(let role, let header): "--column \(ShellText.quoted("\(role.rawValue)=\(header)"))"
@@ -190,6 +211,7 @@ extension InputOptions {
             case .include(let pattern): options.include.append(pattern)
             case .exclude(let pattern): options.exclude.append(pattern)
             case .prompts(let path): options.prompts = path
+            case .reference(let path): options.references = [path]
             case .column(let role, let header): options.columns[role] = header
             case .match(let choice): options.match = choice
             }

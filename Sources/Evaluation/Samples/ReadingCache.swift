@@ -10,12 +10,21 @@ final class ReadingCache: @unchecked Sendable {
 
     /// A test set is read by one thread, so this needs no lock.
     private var results: [AnyHashable: Any] = [:]
+    private var scannedFiles = 0
+
+    /// Scanning so many files takes a few seconds, also if nothing is read from disk.
+    private static let mostScannedFiles = 100_000
 
     @TaskLocal private static var current: ReadingCache?
 
     static func keepingResults<Value>(during body: () throws -> Value) rethrows -> Value {
         try $current.withValue(current ?? ReadingCache(), operation: body)
     }
+
+    static func countScan(of tree: FileTree) { current?.scannedFiles += tree.files.count }
+
+    /// Whether so much has been scanned that the user should not wait for more advice.
+    static var isExhausted: Bool { current?.scannedFiles ?? 0 > mostScannedFiles }
 
     /// Returns the earlier value of this type for the same input, or throws the earlier error.
     ///

@@ -15,8 +15,6 @@ package enum TestSetError: Error, Sendable, Equatable {
     case unwritable(file: String, reason: String)
     case unreadable(file: String, reason: String)
     case definition(file: String, reason: String)
-    /// Only the user can say what some columns of a table mean.
-    case unclearColumns(file: String, reason: String)
     case syntax(file: String, line: Int, reason: String)
     case missingColumn(file: String, line: Int, expected: String, found: [String])
     case badField(file: String, line: Int, column: String, expected: String, found: String)
@@ -52,8 +50,9 @@ extension TestSetError: UserFacingError, ReasonedError {
     package var exitCode: Int32 {
         switch self {
         case .unknownTestSet, .needsData, .needsDataset, .takesNoData, .notADataset, .alreadyFrozen,
-            .unknownProtocol, .badModelName, .unclearColumns:
+            .unknownProtocol, .badModelName:
             64
+        case .question(let question) where question.isAboutMoments: 64
         case .unwritable: 1
         default: 65
         }
@@ -82,7 +81,7 @@ extension TestSetError: UserFacingError, ReasonedError {
         case .unwritable(let file, let reason):
             "\(file): cannot be written (\(reason)); check permissions and free space"
         case .unreadable(let file, let reason): "\(file): cannot be read: \(reason)"
-        case .definition(let file, let reason), .unclearColumns(let file, let reason): "\(file): \(reason)"
+        case .definition(let file, let reason): "\(file): \(reason)"
         case .syntax(let file, let line, let reason): "\(file):\(line): \(reason)"
         case .missingColumn(let file, let line, let expected, let found):
             "\(file):\(line): expected \(expected), found the columns \(Self.list(found))"

@@ -25,6 +25,8 @@ package struct VideoRow: Sendable, Hashable {
     package var formerIDs: [FormerNaming: String] = [:]
     /// The start and the end in its row.
     package var moment: ListedMoment?
+    /// Its cell in a column such as `domain`, which is its category unless folders divide the samples.
+    package var impliedCategory: String?
     /// The sample and the seed according to a manifest.
     package var sample: String?
     package var seed: Int?

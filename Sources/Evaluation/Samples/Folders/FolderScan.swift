@@ -53,6 +53,7 @@ package struct FolderScan {
                     "this is a results folder; give the test set, or one variant's folder in \(root)/videos")
         }
         tree = try FileTree.listing(root)
+        ReadingCache.countScan(of: tree)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
         if let written { pattern = try InputPattern(written, in: tree, &counts) }
         listed = listing(tree)

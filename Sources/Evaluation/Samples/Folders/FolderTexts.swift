@@ -241,9 +241,14 @@ extension FolderScan {
     /// Files that may hold prompts, and that no sample uses.
     var unusedTexts: [String] {
         let ofExcluded = Set(excluded.compactMap { $0.file?.withoutEnding })
+        let emptiedFolders = Set(excluded.compactMap(\.file?.parentFolder))
+            .subtracting(samples.compactMap(\.file?.parentFolder) + [tree.root])
         func isCaptionOfExcluded(_ file: String) -> Bool {
+            let isInSampleFolder =
+                file.fileName.withoutEnding == "prompt" && emptiedFolders.contains(file.parentFolder)
             // A benchmark's table and its logo may both have the benchmark's name.
-            ofExcluded.contains(file.withoutEnding) && (try? Caption.prompt(in: file, options)) != nil
+            return (isInSampleFolder || ofExcluded.contains(file.withoutEnding))
+                && (try? Caption.prompt(in: file, options)) != nil
         }
         return tree.texts(options).filter { !used.contains(tree.relative($0)) && !isCaptionOfExcluded($0) }
     }

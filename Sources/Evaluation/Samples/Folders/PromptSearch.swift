@@ -27,7 +27,8 @@ struct PromptSearch {
         else { return }
         let found = try? usual.get()
         let unused = found.map { found in
-            found.unusedTexts.filter { found.mayLackPrompts || PromptCandidate.isNamedLikePrompts($0) }
+            found.mayLackPrompts
+                ? found.unusedTexts : found.unusedTexts.filter(PromptCandidate.isNamedLikePrompts)
         }
         guard unused != [], let tree = try? FileTree.listing(folder), !isSettledByManifest(in: tree) else {
             return
@@ -42,7 +43,8 @@ struct PromptSearch {
         guard names.contains(where: Manifest.isForThisProgram) else { return false }
         switch usual {
         case .success(let found): return found.hasManifest && found.samples.contains(where: \.hasPrompt)
-        case .failure(TestSetError.question): return false
+        case .failure(TestSetError.question(let question)):
+            return question.isAboutMoments || question.isAboutCategories
         case .failure: return true
         }
     }
@@ -56,7 +58,7 @@ struct PromptSearch {
             return described
         }
         guard case .success(let found) = usual else {
-            let tables = candidates.filter { $0.kind == .table }
+            let tables = candidates.filter { $0.kind == .table && !leavesQuestionOpen($0) }
             if tables.flatMap(\.files).count > 1 { try requireUse(of: tables, beside: nil) }
             return try usual.get()
         }
@@ -66,6 +68,15 @@ struct PromptSearch {
         }
         try requireUse(of: doubted, beside: found)
         return found
+    }
+
+    /// Whether the folder raises the same question with a table as without. That question is then asked first.
+    private func leavesQuestionOpen(_ table: PromptCandidate) -> Bool {
+        let stated = Result { try TestSetFiles(reading: path, options: table.stated(in: options)) }
+        guard case .failure(TestSetError.question(let question)) = usual,
+            case .failure(TestSetError.question(let remaining)) = stated
+        else { return false }
+        return remaining.problem == question.problem
     }
 
     /// The same without that check, for a dataset, whose definition says what its files are.
@@ -108,7 +119,7 @@ extension PromptSearch {
 
     /// A table without prompts may be anybody's, so only a question about its moments counts.
     private func isReported(_ error: TestSetError, of candidate: PromptCandidate) -> Bool {
-        if case .unclearColumns = error { return true }
+        if case .question(let question) = error, question.isAboutMoments { return true }
         switch usual {
         case .success, .failure(TestSetError.question): return candidate.kind != .labels
         case .failure: return false
@@ -152,8 +163,10 @@ extension PromptSearch {
             let trials = trials(of: possibleAnswers(for: candidate))
             var working = trials.readings.filter(addsPrompts)
             if working.isEmpty, claimsPrompts, known.isEmpty {
-                working = self.trials(of: answersForSingleFolders(of: samples, candidate)).readings.filter(
-                    addsPrompts)
+                let ofFolders = self.trials(of: answersForSingleFolders(of: samples, candidate))
+                working = ofFolders.readings.filter(addsPrompts).map {
+                    addingReferences(to: $0, among: samples)
+                }
             }
             let isNeeded =
                 known.isEmpty || (!hasAllPrompts || mayBeLostPart(candidate)) && candidate.isUnreadable
@@ -195,6 +208,22 @@ extension PromptSearch {
                 if: "the inputs are in \(folder.trimmingPrefix(root + "/")), and the prompts in \(list)",
                 [.testSet(folder), .prompts(candidate.argument)])
         }
+    }
+
+    /// The videos in the other folders would be lost with such an answer, although one folder may have the references.
+    private func addingReferences(to reading: InputQuestion.Trials.Reading, among samples: [Sample])
+        -> InputQuestion.Trials.Reading
+    {
+        let folders = samples.compactMap(\.video?.parentFolder).uniqued()
+        // Commands that compare no frames have no `--reference`.
+        guard options.checksFrames, options.references.isEmpty, folders.count <= Self.mostCandidates,
+            let best = ReferenceFolder.best(among: folders, for: reading.samples)
+        else { return reading }
+        var completed = reading
+        let videos = CountText.text(best.matchCount, "reference video")
+        completed.answer.condition += ", with \(videos) in \(best.path.trimmingPrefix(root + "/"))"
+        completed.answer.changes.append(.reference(best.path))
+        return completed
     }
 
     private func mayHoldPrompts(_ candidate: PromptCandidate) -> Bool {

@@ -1,4 +1,5 @@
 import Files
+import Media
 import Records
 
 /// The user's own input images or videos, from a folder or a manifest, with their prompts.
@@ -61,6 +62,11 @@ package struct TestSetFiles: Sendable {
         if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
         for note in absent.unusedPatterns(among: []) { counts.note(.routine(note)) }
+        // A table that was merely found, and names none of the files, cannot say which of them are samples.
+        if let scan, !options.foundTables.isEmpty, !scan.hasListedFiles, samples.contains(where: \.hasPrompt)
+        {
+            try scan.requireSamples(among: samples, described: remarks.describedFiles)
+        }
         do {
             if let file = options.prompts { try addPrompts(from: file, &scan, options) }
         } catch {
@@ -68,6 +74,9 @@ package struct TestSetFiles: Sendable {
             throw error
         }
         if var scan { try finish(&scan, options) }
+        if FieldPattern(testSet: path)?.fields.contains(FieldPattern.category) != true {
+            useImpliedCategories()
+        }
 
         let facts = [noteOnUnlistedFiles(at: path), noteOnMissingPrompts(at: path, options)].compactMap(
             \.self)
@@ -146,6 +155,15 @@ package struct TestSetFiles: Sendable {
         return scan
     }
 
+    /// A column such as `domain` divides the samples only if nothing else does, because it is less certain than their folders.
+    private mutating func useImpliedCategories() {
+        let described = excluded.filter { remarks.describedFiles.contains($0.file ?? "") }
+        guard Set((samples + described).map(\.category)).count == 1 else { return }
+        for (index, sample) in samples.enumerated() {
+            samples[index].category = sample.row.impliedCategory ?? sample.category
+        }
+    }
+
     /// Settles which files of a folder are samples, now that their prompts are known, and counts them.
     private mutating func finish(_ scan: inout FolderScan, _ options: InputOptions) throws {
         var rowless: [Sample] = []
@@ -170,15 +188,29 @@ package struct TestSetFiles: Sendable {
         unusedTexts = scan.unusedTexts
 
         let tree = scan.tree
-        let unused = tree.files.filter { path in
-            FileKind(path: path).isMedia && !scan.used.contains(path) && !FolderKind.isFromVideos(path)
-                && options.selects(tree.absolute(path), below: tree.root)
-                && scan.pattern?.fits(tree.absolute(path)) != false
+        let unused = Self.unusedMedia(in: tree, beside: scan.used, options).filter {
+            scan.pattern?.fits(tree.absolute($0)) != false
         }
         hasUnusedInputs = unused.contains(where: FolderKind.input.holds)
-        guard remarks.definesSamples, options.table == nil, !scan.hasManifest else { return }
-        let kinds = Set((samples + rowless).map { FileKind(path: $0.file ?? "") })
-        unlistedFiles = unused.filter {
+        if remarks.definesSamples || options.table != nil || scan.hasManifest {
+            unlistedFiles = files(among: unused, like: samples + rowless)
+        }
+    }
+
+    /// The selected images and videos that belong to no sample, by their paths below the folder.
+    private static func unusedMedia(in tree: FileTree, beside used: Set<String>, _ options: InputOptions)
+        -> [String]
+    {
+        tree.files.filter { path in
+            !used.contains(path) && FileKind(path: path).isMedia && !FolderKind.isFromVideos(path)
+                && options.selects(tree.absolute(path), below: tree.root)
+        }
+    }
+
+    /// Only a file of the samples' kind lacks a row, and only if no further column names it.
+    private func files(among unused: [String], like samples: [Sample]) -> [String] {
+        let kinds = Set(samples.map { FileKind(path: MediaPath($0.file ?? "").wholeVideo) })
+        return unused.filter {
             kinds.contains(FileKind(path: $0)) && !remarks.furtherFiles.contains($0.fileName)
         }
     }
@@ -196,12 +228,13 @@ package struct TestSetFiles: Sendable {
         }
         remarks = table.remarks
 
-        let listed = Set(samples.flatMap(\.files) + [file])
+        let listed = Set(samples.flatMap(\.files).map { MediaPath($0).wholeVideo } + [file])
         let used = tree.files.filter {
             listed.contains(tree.absolute($0)) || listed.contains(tree.absolute($0.parentFolder))
         }
         counts.samples = samples.count
         counts.see(tree, using: Set(used))
+        unlistedFiles = files(among: Self.unusedMedia(in: tree, beside: Set(used), options), like: samples)
         excluded = options.select(from: &samples, below: tree.root, &counts)
         return true
     }

@@ -54,13 +54,16 @@ struct MomentColumns {
             + columns.map { "“\($0.header)”" }.joined(separator: " and ")
         // Some datasets have frame numbers under `timestamps`.
         let mayBeFrames = first.part == .span && first.words.unit == .seconds
-        let advice = Self.advice(for: columns, unit: mayBeFrames ? nil : knownUnits.first)
+        let statements = Self.statements(of: columns, unit: mayBeFrames ? nil : knownUnits.first)
         let haveOneUnit = knownUnits.count == 1 && stated.count <= columns.count
         guard stated.isEmpty || haveOneUnit else {
             let problem =
                 knownUnits.isEmpty
                 ? "the unit of \(names) is unknown" : "expected one start and one end, in one unit"
-            throw TestSetError.definition(file: file, reason: "\(problem); use \(advice)")
+            let roles = statements.map { $0.headers.keys.sorted().joined(separator: " and ") }
+            throw TestSetError.definition(
+                file: file,
+                reason: "\(problem); the roles with a unit are \(roles.joined(separator: ", or "))")
         }
 
         let certainty: ListedMoment.Certainty
@@ -73,7 +76,7 @@ struct MomentColumns {
             let namesEdge = first.part == .span || first.words.part != nil
             certainty = haveOneUnit && namesEdge && first.words.isAboutClip ? .plain : .doubtful
         }
-        blank = ListedMoment(certainty: certainty, table: file, columns: names, advice: advice)
+        blank = ListedMoment(certainty: certainty, table: file, columns: names, statements: statements)
     }
 
     var headers: [String] { columns.map(\.header) }
@@ -117,17 +120,15 @@ struct MomentColumns {
             unit: unit == .frames ? .frames : .milliseconds, start: max(0, start), end: isOpen ? nil : end)
     }
 
-    private static func advice(for columns: [Column], unit: MomentHeader.Unit?) -> String {
-        func options(_ unit: MomentHeader.Unit) -> String {
-            columns.map { column in
-                let option = "\(ColumnRole(column.part, in: unit).rawValue)=\(column.header)"
-                let isPlainWord = column.header.allSatisfy {
-                    $0.isLetter || $0.isNumber || "_-.".contains($0)
-                }
-                return "--column " + (isPlainWord ? option : "'\(option.replacing("'", with: "'\\''"))'")
-            }.joined(separator: " ")
+    /// - Parameter unit: nil if it is unknown.
+    private static func statements(of columns: [Column], unit: MomentHeader.Unit?) -> [ListedMoment.Statement]
+    {
+        let units: [MomentHeader.Unit] = unit.map { [$0] } ?? [.seconds, .frames]
+        return units.map { unit in
+            var headers: [String: String] = [:]
+            for column in columns { headers[ColumnRole(column.part, in: unit).rawValue] = column.header }
+            return ListedMoment.Statement(unit: unit == .frames ? "frame numbers" : "times", headers: headers)
         }
-        return unit.map(options) ?? "\(options(.seconds)) for seconds, or \(options(.frames)) for frames"
     }
 }
 

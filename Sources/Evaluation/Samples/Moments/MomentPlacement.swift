@@ -177,12 +177,20 @@ package struct MomentPlacement {
         let listed = example.listed
         let rows = CountText.text(Set(doubtful.map(\.sample)).count, "row")
         let lacksRate = example.extent != nil && example.extent?.seconds == nil && example.fits == [nil]
-        throw TestSetError.unclearColumns(
-            file: listed.table,
-            reason:
-                "\(listed.columns) may give moments of longer videos in \(rows), such as line \(listed.line) "
-                + "(\(example.file.fileName)). To start at the moments, add \(lacksRate ? "a column “fps”" : listed.advice); "
-                + "to use each video from its beginning, add --column start=none")
+        let statements = lacksRate ? [] : listed.statements
+        let atMoments = statements.map { statement in
+            let changes = ColumnRole.allCases.compactMap { role in
+                statement.headers[role.rawValue].map { InputQuestion.Change.column(role, $0) }
+            }
+            return InputQuestion.Answer(if: "the moments are given in \(statement.unit)", changes)
+        }
+        let atBeginnings = InputQuestion.Answer(
+            if: "each video is used from its beginning", [.column(.start, "none")])
+        throw TestSetError.question(
+            InputQuestion(
+                "\(listed.table): \(listed.columns) may give moments of longer videos in \(rows), such as line "
+                    + "\(listed.line) (\(example.file.fileName))",
+                answers: atMoments + [atBeginnings], otherwise: lacksRate ? "add a column “fps”" : nil))
     }
 }
 

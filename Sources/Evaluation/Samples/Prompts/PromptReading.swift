@@ -122,7 +122,8 @@ struct PromptReading {
             PromptTable.Entry(
                 prompt: promptColumns.lazy.compactMap { table.columns[$0].cells[row] }.first ?? "",
                 image: images?.cells[row], record: hasHeader ? records[row] : nil, id: ids?.cells[row],
-                moment: hasHeader ? moments[row] : nil)
+                moment: hasHeader ? moments[row] : nil,
+                impliedCategory: hasHeader ? roles.impliedCategory(of: records[row]) : nil)
         }
         func reading(_ column: ColumnTable.Column, _ kind: Kind) -> PromptReading {
             var reading = PromptReading(kind, column: column.header)

@@ -12,6 +12,7 @@ package struct PromptTable: Sendable {
         /// The cell that names the row, whichever column is matched.
         var id: String?
         var moment: ListedMoment?
+        var impliedCategory: String?
 
         /// Gives a finished video the rest of the row.
         func complete(_ video: inout Sample, from file: String, origin: VideoRow.Origin) {
@@ -39,6 +40,9 @@ package struct PromptTable: Sendable {
                 let category = try? record.category()
             {
                 video.category = category
+            }
+            if video.category == Manifest.defaultCategory, let impliedCategory {
+                video.category = impliedCategory
             }
             video.row.dimensions = record.dimensions ?? video.row.dimensions
             try? record.addLabels(to: &video)

@@ -32,6 +32,15 @@ struct ColumnTable {
             name == "label" && mostly { $0.contains(" ") } && 2 * Set(cells).count > cells.count
         }
 
+        /// Whether every row has one of a few short names, which occur at least twice on average.
+        var groupsRows: Bool {
+            let longestName = 40
+            let names = Set(cells)
+            let areShort = names.allSatisfy { $0.map { (1...longestName).contains($0.count) } == true }
+            return areShort && names.count > 1 && 2 * names.count <= cells.count && !holdsNumbers
+                && !holdsFiles
+        }
+
         /// Whether it has sentences under a header such as `description`.
         var isDescription: Bool {
             isNamed(withOneOf: ColumnTable.textWords) && !isNamed(withOneOf: ColumnTable.otherTextWords)

@@ -212,6 +212,7 @@ package struct Manifest: Sendable {
         } catch  where !isComplete && !sample.hasAllFiles {
             return sample
         }
+        sample.row.impliedCategory = roles.impliedCategory(of: record)
         if sample.prompt == nil {
             sample.promptIssue = roles.promptIssue
         } else if let column = roles.promptColumn {
@@ -316,7 +317,7 @@ extension ManifestRecord {
 
     var statesCategory: Bool { field(ManifestColumns.category) != nil }
 
-    /// - Throws: `TestSetError.badField` for a list or a record, with the columns that could take its place.
+    /// - Throws: `TestSetError.question` for a list or a record, with the columns that could take its place.
     func category() throws -> String? {
         guard let cell = field(ManifestColumns.category) else { return nil }
         guard cell.value.isCompound else { return try text(ManifestColumns.category)?.text }
@@ -325,14 +326,15 @@ extension ManifestRecord {
             guard case .text(let text) = other.value else { return false }
             return !ManifestColumns.known.contains(other.column) && !FileKind(path: text).isMedia
         }
-        var advice = "choose another column with --column category=HEADER"
-        if !others.isEmpty { advice += " (this row has texts in \(TestSetError.list(others.map(\.name))))" }
-        if case .list(let values) = cell.value, values.allSatisfy({ $0.singleText != nil }) {
-            advice += ", or make each combination a category with --column category=\(cell.name)"
+        var answers = others.prefix(3).map {
+            InputQuestion.Answer(if: "“\($0.name)” has the categories", [.column(.category, $0.name)])
         }
-        throw wrong(
-            cell, expected: "one category",
-            found: "\(cell.value.kind); \(advice), or use --column category=none")
+        if case .list(let values) = cell.value, values.allSatisfy({ $0.singleText != nil }) {
+            answers.append(.init(if: "each combination is a category", [.column(.category, cell.name)]))
+        }
+        answers.append(.init(if: "no column has the categories", [.column(.category, "none")]))
+        throw TestSetError.question(
+            InputQuestion(wrong(cell, expected: "one category").description, answers: answers))
     }
 
     /// Adds the labels and the group. Empty cells change nothing.

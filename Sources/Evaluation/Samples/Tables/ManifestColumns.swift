@@ -9,6 +9,8 @@ package enum ManifestColumns {
     static let origin = "origin"
     static let ofWrittenTable = ["sample", "prompt", origin]
     static let category = ["category", "class", "label"]
+    /// These may also mean something else, so their cells must group the rows.
+    static let grouping = ["domain", "topic", "theme", "genre", "task", "type"]
     static let prompt = ["prompt", "caption", "text", "description"]
     static let image = ["image", "first_frame", "first_image", "input", "input_image", "image_path"]
     static let video = ["video", "video_path", "file", "path", "filename", "file_name"]

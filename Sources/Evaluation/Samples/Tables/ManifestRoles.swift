@@ -9,6 +9,8 @@ package struct ManifestRoles {
     private(set) var promptIssue: String?
     private(set) var warnings: [String] = []
     private let options: InputOptions
+    /// A column such as `domain` that groups the rows of a table without categories.
+    private var grouping: ColumnTable.Column?
     /// The roles that a column has regardless of its header.
     private var assigned: [ColumnRole: ColumnTable.Column] = [:]
     /// The roles that no column gets by its header.
@@ -41,6 +43,11 @@ package struct ManifestRoles {
         {
             assign(.category, to: nil)
         }
+        if options.columns[.category] == nil, column(of: .category) == nil {
+            let columns = ManifestColumns.grouping.compactMap { name in freeColumns.first { $0.name == name }
+            }
+            grouping = columns.first(where: \.groupsRows)
+        }
     }
 
     /// The rows of a dataset's annotations, with the roles that the user states.
@@ -58,6 +65,7 @@ package struct ManifestRoles {
     /// - Parameter column: nil for none.
     mutating func assign(_ role: ColumnRole, to column: ColumnTable.Column?) {
         assigned[role] = column
+        if column?.header == grouping?.header { grouping = nil }
         closed.insert(role)
     }
 
@@ -81,6 +89,10 @@ package struct ManifestRoles {
         guard !closed.contains(role) else { return assigned[role] }
         let free = freeColumns
         return role.headers.lazy.compactMap { name in free.first { $0.name == name } }.first
+    }
+
+    func impliedCategory(of record: ManifestRecord) -> String? {
+        grouping.flatMap { record.field([$0.name])?.value.singleText }
     }
 
     func isDecided(_ role: ColumnRole) -> Bool { closed.contains(role) }
@@ -193,6 +205,10 @@ extension ManifestRoles {
             parts.append(column.header == name ? name : "\(name) ← \(column.header)")
             used.insert(column.header)
         }
+        if let grouping {
+            parts.append("category ← folders or else \(grouping.header)")
+            used.insert(grouping.header)
+        }
         if let key, used.insert(key.header).inserted {
             parts.insert(key.header == "name" ? "name" : "name ← \(key.header)", at: 0)
         }
@@ -203,7 +219,8 @@ extension ManifestRoles {
 
         let line = "columns of \(table.file): \(parts.joined(separator: ", "))"
         guard !unused.isEmpty else { return line }
-        let role = [ColumnRole.prompt, .category].first { column(of: $0) == nil }?.rawValue ?? "ROLE"
+        let wanted: [ColumnRole] = grouping == nil ? [.prompt, .category] : [.prompt]
+        let role = wanted.first { column(of: $0) == nil }?.rawValue ?? "ROLE"
         return "\(line); unused: \(unused.joined(separator: ", ")) (to use one, add --column \(role)=HEADER)"
     }
 }

@@ -90,7 +90,7 @@ struct TableJoin {
             {
                 return
             }
-        } catch TestSetError.badField {
+        } catch let error as TestSetError where error.isAboutOneCell {
             // The matcher needs only the prompts, and the warning below names the cell.
         }
 
@@ -138,10 +138,8 @@ struct TableJoin {
             try table.placeMoments(in: &completed)
             for sample in completed { described[sample.id] = [sample] }
             remarks.add(table.remarks)
-        } catch let error as TestSetError {
-            guard case .badField = error else { throw error }
-            remarks.warnings.append(
-                "\(error), so only the prompts are used; to ignore that column, add --column ROLE=none")
+        } catch let error as TestSetError where error.isAboutOneCell {
+            remarks.warnings.append("\(error.problem), so only the prompts are used")
         }
     }
 
@@ -186,5 +184,20 @@ extension TestSetTable {
         }
         try placeMoments(in: &found)
         return found
+    }
+}
+
+extension TestSetError {
+    fileprivate var isAboutOneCell: Bool {
+        switch self {
+        case .badField: true
+        case .question(let question): question.isAboutCategories
+        default: false
+        }
+    }
+
+    /// Without the answers to a question, which have not been tried.
+    fileprivate var problem: String {
+        if case .question(let question) = self { question.problem } else { description }
     }
 }

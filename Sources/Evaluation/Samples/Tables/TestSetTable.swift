@@ -224,6 +224,7 @@ struct TestSetTable {
         if sample.video == sample.reference { sample.video = nil }
         try row.record.describe(&sample)
         sample.row.moment = row.moment
+        sample.row.impliedCategory = roles.impliedCategory(of: row.record)
         if sample.prompt == nil { sample.promptIssue = sample.promptIssue ?? roles.promptIssue }
         return sample
     }

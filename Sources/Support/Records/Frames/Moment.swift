@@ -58,6 +58,18 @@ package struct ListedMoment: Sendable, Hashable {
         case stated
     }
 
+    package struct Statement: Sendable, Hashable {
+        /// Such as `seconds`.
+        package var unit: String
+        /// The header of each column, by the name of its role.
+        package var headers: [String: String]
+
+        package init(unit: String, headers: [String: String]) {
+            self.unit = unit
+            self.headers = headers
+        }
+    }
+
     /// One for each unit that the cells may have; none if they cannot be read.
     package var readings: [Moment] = []
     package var certainty: Certainty
@@ -65,15 +77,15 @@ package struct ListedMoment: Sendable, Hashable {
     package var line = 0
     /// The columns, as a message names them.
     package var columns: String
-    /// The options that state them.
-    package var advice: String
+    /// The ways to state them with `--column`, one for each unit that they may have.
+    package var statements: [Statement]
     /// The row's frame rate, for arrays and folders of frames.
     package var framesPerSecond: Double?
 
-    package init(certainty: Certainty, table: String, columns: String, advice: String) {
+    package init(certainty: Certainty, table: String, columns: String, statements: [Statement]) {
         self.certainty = certainty
         self.table = table
         self.columns = columns
-        self.advice = advice
+        self.statements = statements
     }
 }
