@@ -38,8 +38,9 @@ class Case:
 CASES = [
     # Ordinary input gets no note.
     Case(f"score gen {FLICKER}", 97.14, 6, None),
-    Case(f"score gen --reference real {PSNR}", 39.91, 6, None),
     Case(f"score real32 {DYNAMIC}", 100, 6, None),
+    # These videos are the reference videos with a little noise.
+    Case(f"score gen --reference real {PSNR}", 39.91, 6, ("copies of the reference",)),
     # Frame rates.
     Case(f"score gen --reference real32 {PSNR}", 39.91, 6, ("16 fps", "32 fps")),
     Case(f"score gen --reference real32 {PSNR} --align index", 19.64),
@@ -74,11 +75,11 @@ CASES = [
     Case(f"score long {FLICKER}", 97.14, 6, ("VBench leaves behind",)),
     Case(f"score long {FLICKER} --exclude split_clip", 97.14, 6, None),
     # Frames that are not only the generated picture.
-    Case(f"score one-failed {FLICKER}", 97.60, 6, ("tram.mp4", "black", "--exclude")),
+    Case(f"score one-failed {FLICKER}", 97.60, 6, ("tram", "blank frames", "--exclude")),
     Case(f"score one-failed {FLICKER} --exclude tram.mp4", 97.12, 5, None),
-    Case(f"score gen wide {FLICKER}", 98.36, 6, ("black bars", "--crop wide=64x48+24+0")),
+    Case(f"score gen wide {FLICKER}", 98.36, 6, ("letterbox bars",)),
     Case(f"score gen wide {FLICKER} --crop wide=64x48+24+0", 97.14, 6),
-    Case(f"score beside --images inputs {FLICKER}", 98.57, 6, ("side by side", "--crop 64x48+64+0")),
+    Case(f"score beside --images inputs {FLICKER}", 98.57, 6, ("several panels", "--crop videos=64x48+64+0")),
     Case(f"score beside --images inputs {FLICKER} --crop right", 97.14, 6),
     Case(f"score square --reference real --match-size {PSNR}", 18.81, 6, ("--reference-fit stretch",)),
     # Resizing the reference costs a little of the 39.91 that the noise alone gives.
