@@ -135,7 +135,7 @@ struct ShortCommandTests {
         #expect(!metrics.contains("overall_consistency"))
     }
 
-    @Test(arguments: ["sweep clips --model still", "score clips --reference clips"])
+    @Test(arguments: ["sweep clips --model still", "score split.csv"])
     func defaultAddsToTheDefaultMetrics(command: String) throws {
         let clips = try ClipsProject()
         func metrics(_ options: String) throws -> Set<String> {
@@ -151,23 +151,22 @@ struct ShortCommandTests {
     @Test(arguments: ["sweep clips --model still", "score clips"])
     func aSignBeforeAMetricIsRefused(command: String) throws {
         let clips = try ClipsProject()
-        let status: Int32 = command.hasPrefix("sweep") ? 65 : 64
-        let refusal = try clips.run("\(command) --weights demo --metrics +flicker", status: status)
+        let refusal = try clips.run("\(command) --weights demo --metrics +flicker", status: 64)
         #expect(refusal.errors.contains("default,flicker"))
-        try clips.run("\(command) --weights demo --metrics default,-fvd", status: status)
+        try clips.run("\(command) --weights demo --metrics default,-fvd", status: 64)
     }
 
     @Test func aDryRunDoesNotCountNetworksThatItCannotGet() throws {
         struct DryRun: Decodable {
-            struct Estimate: Decodable { var networks: [[String: Ignored]] }
-            struct Ignored: Decodable { init(from decoder: any Decoder) {} }
-            var estimate: Estimate
+            struct Cost: Decodable { var network: String }
+            var networks: [Cost]
         }
         let clips = try ClipsProject()
         let words = ["score", "clips", "--metrics", "flicker,subject_consistency", "--dry-run"]
         let online: DryRun = try clips.project.json(words)
         let offline: DryRun = try clips.project.json(words + ["--offline"])
-        #expect(offline.estimate.networks.count == online.estimate.networks.count - 1)
+        #expect(online.networks.map(\.network).contains("dino_vitb16"))
+        #expect(offline.networks.map(\.network) == ["pixels"])
     }
 
     @Test func defaultsThatImagesCannotSupportFailNoCommand() throws {

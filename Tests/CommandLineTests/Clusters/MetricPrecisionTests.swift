@@ -84,8 +84,10 @@ import Testing
 
         @Test func aBaselineInFloat32ServesUnlessTheMarginIsTiny() throws {
             try writeVideos(6)
-            try project.run(line: "\(Self.score) --precision fp32 --out old")
-            try project.run(line: "\(Self.score) --out new")
+            // The gate checks no flow magnitude, because neither direction is better.
+            let score = "score videos --metrics background_consistency --weights synthetic"
+            try project.run(line: "\(score) --precision fp32 --out old")
+            try project.run(line: "\(score) --out new")
             struct Comparison: Decodable {
                 struct Finding: Decodable { var verdict: String? }
                 struct Gap: Decodable { var metric: String }
@@ -97,9 +99,9 @@ import Testing
             #expect(usual.gaps.isEmpty)
             try project.run(line: "compare new old --fail-if-worse")
 
-            let strict = "compare new old --fail-if-worse --margin 0.01%"
+            let strict = "compare new old --fail-if-worse --margin 0.005"
             #expect(try project.run(line: strict, status: 4).output.contains(Self.inFloat32))
-            try project.run(line: "\(Self.score) \(Self.inFloat32) --out new")
+            try project.run(line: "\(score) \(Self.inFloat32) --out new")
             try project.run(line: strict)
         }
 

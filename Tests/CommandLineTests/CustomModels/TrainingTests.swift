@@ -104,8 +104,9 @@ struct TrainingTests {
     }
 
     @Test func aFolderOfTrainingsRunsThemAll() throws {
-        for training in ["outputs/a", "outputs/b"] {
-            for step in [500, 1000] { try save(step: step, of: training) }
+        for step in [500, 1000] {
+            try save(step: step, of: "outputs/a")
+            try save(step: step + 1, of: "outputs/b")
         }
         let shown = try clips.run("sweep clips --model outputs --weights demo \(quick) --dry-run").output
         #expect(shown.contains("model (a, b)"), "\(shown)")
