@@ -86,7 +86,7 @@ class DINO(nn.Module):
     def forward(self, image):
         """[B, 3, H, W] -> [B, D], the class token."""
         x = self.patch_embed(image)
-        height, width = x.shape[-2:]
+        height, width = map(int, x.shape[-2:])
         x = x.flatten(2).transpose(1, 2)
         x = torch.cat([self.cls_token.expand(len(x), -1, -1), x], dim=1) + self.positions(height, width)
         for block in self.blocks:
