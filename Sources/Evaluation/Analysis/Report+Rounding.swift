@@ -1,6 +1,7 @@
 import Foundation
 import Statistics
 
+/// Chooses how many decimals a report prints for each metric.
 extension Report {
     /// How many decimals beyond a metric's usual ones may be printed to show a significant difference.
     private static let mostExtraDecimals = 4

@@ -1,19 +1,19 @@
-/// What tables and figures show of a report. It changes no number and no verdict; a subset of categories is
-/// another report.
+/// The variants, metrics and names that tables and figures show of a report. A selection changes no number and no verdict. A
+/// subset of categories does, and so needs a new report.
 package struct Selection: Sendable, Equatable {
     /// The names to print in place of the usual ones.
     package struct Names: Sendable, Equatable {
-        /// By the ids of the variants.
+        /// New names by variant id.
         package var variants: [String: String] = [:]
-        /// By the ids of the metrics.
+        /// New names by metric id.
         package var metrics: [String: String] = [:]
-        /// By the names that the report has for them.
+        /// New names of models, factors and categories, by their names in the report.
         package var models: [String: String] = [:]
         package var factors: [String: String] = [:]
         package var categories: [String: String] = [:]
-        /// Of the report's test set.
+        /// The new title of the report's test set.
         package var testSet: String?
-        /// By factor and level.
+        /// New names of levels, by factor and level.
         package var levels: [String: [String: String]] = [:]
 
         package init() {}
@@ -37,7 +37,7 @@ package struct Selection: Sendable, Equatable {
     package var names = Names()
     /// The names of the factors that get no column.
     package var hiddenFactors: Set<String> = []
-    /// What a plain table adds: the standard deviation over seeds, and a column of seconds per video.
+    /// Whether a plain table adds the standard deviation over seeds, and a column of seconds per video.
     package var showsSeedDeviation = false
     package var showsSeconds = false
 
@@ -131,7 +131,7 @@ extension Report {
             videos.filter { samples.contains($0.sample) }
         }
 
-        // These are of the whole test set.
+        // The following values were computed on the whole test set, so they do not apply to the subset.
         part.metricsOutsideSubset = content.setValues.map(\.metric).uniqued()
         part.hasTimesOfWholeSet = true
         part.setValues = []
@@ -142,7 +142,7 @@ extension Report {
 }
 
 extension Variant {
-    /// A new name of its model, or of one of its factors or levels, also changes the name of a variant.
+    /// Returns the variant with new names in its title: its own, or those of its model, factors and levels.
     package func renamed(by names: Selection.Names) -> Variant {
         var variant = self
         if let name = names.models[modelName], title.hasPrefix(modelName) {

@@ -11,13 +11,13 @@ public struct Report: Sendable {
     package var curves: [MeanCurve] { selection.chosen(analysis.curves, by: \.variantID) }
     /// Makes the intervals.
     package var bootstrap: ClusterBootstrap { analysis.bootstrap }
-    /// What the variants differ in.
+    /// The factors in which the variants differ.
     package var design: Design { shownDesign }
-    /// nil for a single variant.
+    /// The ranking, or nil for a single variant or a report that was made without tests.
     package var ranking: Ranking? { shownRanking }
     package var totals: [VBenchTotals] { selection.chosen(analysis.totals, by: \.variantID) }
     package var vbenchScores: [VBenchScores] { selection.chosen(analysis.vbenchScores, by: \.variantID) }
-    /// nil for a report without videos.
+    /// The events in the videos, or nil for a report without videos.
     package var events: EventSummary? { analysis.events }
     package var drifts: [Drift] { selection.chosen(analysis.drifts.value, by: \.variant) }
     package var frameMeasures: [FrameMeasure] { analysis.frameMeasures }
@@ -32,7 +32,7 @@ public struct Report: Sendable {
     package var correlations: [MetricCorrelation] { analysis.correlations.value }
     /// Ids of the variants whose videos are behind the correlations.
     package var pooled: [String] { analysis.pooled }
-    /// By metric: the decimals of single videos' scores, which do not depend on the precision of the means.
+    /// The decimals of single videos' scores, by metric id. They do not depend on the precision of the means.
     package private(set) var videoDecimals: [String: Int] = [:]
     /// Which numbers are bold.
     package var bold = Bold.best
@@ -40,7 +40,7 @@ public struct Report: Sendable {
     package private(set) var selection = Selection()
 
     @Boxed private var boxedContent: ReportContent
-    /// Before any selection.
+    /// The content before any selection.
     private var wholeContent: ReportContent { analysis.content }
     @Boxed private var shownAggregates: Aggregates
     @Boxed private var shownDesign: Design
@@ -97,7 +97,7 @@ public struct Report: Sendable {
         return report
     }
 
-    /// Marks and rounding come from this report, so that they do not depend on the rows that are shown.
+    /// The report with all variants selected. Marks and rounding come from it, so that they do not depend on the rows shown.
     package var withAllVariants: Report { showing(selection.withAllVariants) }
 
     /// The metrics of motion that have values, whether or not a selection shows them. Flow magnitude comes first, because dynamic
@@ -140,7 +140,7 @@ public struct Report: Sendable {
         return shown
     }
 
-    /// The same with those names, and with the one rounding that all its tables and sentences use for each metric.
+    /// The report with the names of `shown`, and with one rounding for each metric that all tables and sentences use.
     package var titled: Report {
         var report = self
         report.content = shown

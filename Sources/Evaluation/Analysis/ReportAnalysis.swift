@@ -1,7 +1,7 @@
 import Statistics
 import Synchronization
 
-/// All that follows from the content of a report. The copies of a ``Report`` share it.
+/// The means, tests and other results that are computed from the content of a report. All copies of a ``Report`` share them.
 final class ReportAnalysis: Sendable {
     let bootstrap: ClusterBootstrap
     let content: ReportContent
@@ -26,7 +26,7 @@ final class ReportAnalysis: Sendable {
         self.content = content
         design = Design(content.variants)
         ranking = isRanked ? Ranking(content, design, bootstrap) : nil
-        // A variant that is alone stands against no other: its means are over all that it has.
+        // Without a ranking, each variant is averaged over all its samples.
         aggregates = ranking?.aggregates ?? Aggregates(content, [:], bootstrap)
         curves = MeanCurve.all(in: content)
         events = EventSummary(content)

@@ -1,11 +1,12 @@
 import Files
 import Statistics
 
+/// Joins several runs over the same samples into the content of one report.
 extension ReportContent {
     /// A variant of one of several runs.
     package struct RunVariant {
         var variant: Variant
-        /// The place of its store.
+        /// The location of its results database.
         var store: String
         var run: Int64
         /// The number of its experiment, if that has several test sets. Each of these has another run.
@@ -19,12 +20,12 @@ extension ReportContent {
         }
     }
 
-    /// What a report of several runs calls their variants, so that different ones have different names: by their folders, with as
-    /// much of the paths as tells them apart.
+    /// Returns the names of variants in a report of several runs. Different variants with the same id are named by their
+    /// folders, with as much of the paths as tells them apart.
     ///
     /// - Parameter areScoredAlike: whether two of them that have the same videos also have the same scores.
     package static func names(of rows: [RunVariant], areScoredAlike: (Int, Int) -> Bool) -> [String] {
-        // Where a run made the videos, its own folder says more.
+        // Generated videos are named by their results folder, and finished ones by the folder that holds them.
         let folders = rows.map { row -> [String] in
             let folder = row.variant.weights == nil ? row.variant.folder : nil
             return (folder ?? row.store).split(separator: "/").map(String.init)
@@ -84,7 +85,8 @@ extension ReportContent {
         joined.sources = contents.flatMap { content in
             let valueCounts = content.valueCounts
             return content.variants.map { variant in
-                // The first run with any of the values has them all, or no run is their source.
+                // A run is the source of a metric only if it is the first with any of the variant's values, and has all of
+                // them.
                 let whole = valueCounts[variant.id]?.filter { metric, count in
                     counts[variant.id]?.removeValue(forKey: metric) == count
                 }
@@ -106,7 +108,7 @@ extension ReportContent {
         return counts
     }
 
-    /// Takes what several runs have, of which this is the first.
+    /// Merges the runs into this content, which must be the first of them.
     private mutating func take(_ contents: [ReportContent]) throws {
         try Self.requireOneQuantityPerMetric(contents)
         metrics = Self.metrics(of: contents)
@@ -126,7 +128,7 @@ extension ReportContent {
         variants = contents.flatMap(\.variants).grouped(by: \.id).map { alike in
             alike.first { $0.contents != nil } ?? alike[0]
         }
-        // A value goes before the lack of one, whichever run has it.
+        // A score with a value replaces one without, whichever run has it.
         var indicesByAddress = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.address, $0) })
         for score in contents.dropFirst().lazy.flatMap(\.scores) {
             if let known = indicesByAddress[score.address] {
@@ -167,7 +169,7 @@ extension ReportContent {
                 return files
             }
         }.uniqued()
-        // What a run has waited for concerns that run alone.
+        // The comparisons that a stopping rule waited for apply only to its own run.
         stopping = sequences.isEmpty ? nil : contents.lazy.compactMap(\.stopping).first
         stopping?.pairs = []
         published = PublishedResults.bundled.selecting(
@@ -187,7 +189,8 @@ extension ReportContent {
         provenance.experiment = nil
     }
 
-    /// Of each column, that of the first run with values in it. A run that has all samples makes the test a fixed one.
+    /// Returns the sample order of each column that stopped early, from the first run with values in it. A column is omitted if
+    /// some run has it without stopping early, because its test then has a fixed size.
     private static func sequences(of contents: [ReportContent]) -> [Column: SampleSequence] {
         var found: [Column: SampleSequence] = [:]
         var fixed: Set<Column> = []
@@ -224,6 +227,7 @@ extension ReportContent {
         return content
     }
 
+    /// Removes the added default metrics that the runs computed differently, and notes that.
     private static func withoutConflictingDefaults(_ contents: [ReportContent]) -> [ReportContent] {
         guard contents.count > 1 else { return contents }
         let conflicting = conflicts(among: contents)
@@ -237,7 +241,7 @@ extension ReportContent {
         }
     }
 
-    /// By metric: a difference that makes its values in two runs different quantities.
+    /// Returns, by metric id, a difference that makes the metric's values in two runs different quantities.
     private static func conflicts(among contents: [ReportContent]) -> [String: ConditionDifference] {
         let columns = contents.flatMap { content in
             content.computedMetrics.map { metric in
@@ -256,7 +260,8 @@ extension ReportContent {
         return found
     }
 
-    /// A table has one heading for a metric, and one label for its weights.
+    /// Throws if the runs computed a metric differently, because a table has one heading and one label of weights for each
+    /// metric.
     private static func requireOneQuantityPerMetric(_ contents: [ReportContent]) throws {
         let conflicting = conflicts(among: contents)
         for metric in contents.flatMap(\.metrics) {
@@ -276,7 +281,7 @@ extension ReportContent {
         }
     }
 
-    /// Each metric once, as a run that has values of it describes it.
+    /// Returns each metric once, preferring its description in a run that has values of it.
     private static func metrics(of contents: [ReportContent]) -> [MetricInfo] {
         let computed = contents.flatMap(\.computedMetrics)
         return contents.flatMap(\.metrics).grouped(by: \.id).map { alike in

@@ -1,30 +1,31 @@
 import Statistics
 
-/// All means of a report, computed from the scores of single videos, and the values of sets. Their order does not matter.
+/// The means of a report, by variant, metric and category. They are computed from the scores of single videos, in any order,
+/// and from the values of distribution metrics.
 ///
-/// Where ranked variants lack samples, the means of all of them are over the samples that they share
-/// (`CommonSamples`). Variants that are not ranked keep all of theirs.
+/// If ranked variants lack samples, all ranked variants are averaged over the samples that they share (`CommonSamples`). A
+/// variant that is not ranked is averaged over all its samples.
 public struct Aggregates: Sendable {
-    /// By variant and metric: all videos first, then the categories in the test set's order. Groups without a value are
-    /// omitted.
+    /// The means, sorted by variant and metric. The mean over all videos comes first, then the categories in the test set's
+    /// order. Groups without a value are omitted.
     public private(set) var all: [Aggregate] = []
-    /// By metric: who is ranked, and on which samples.
+    /// The ranked variants and their shared samples, by metric id.
     package let common: [String: CommonSamples]
     private var byKey: [Key: Aggregate] = [:]
-    /// Those with a value, by variant and metric, sorted by video.
+    /// The scores that have a value, by variant and metric, sorted by video.
     private let scores: [Key: [ReportContent.Score]]
     private let sets: [Key: ReportContent.SetValue]
-    /// Where those of each category are among them: every video may have a category of its own.
+    /// The indices into `scores` for each category. A search would be slow, because every video may have its own category.
     private let categories: [Key: [String: [Int]]]
     /// How many videos no run has scored yet.
     private let unscored: [Key: Int]
-    /// Why values of sets have no interval.
+    /// The reason why a value of a distribution metric has no interval.
     private var missingErrors: [Key: MissingEstimate] = [:]
     private let bootstrap: ClusterBootstrap
-    /// As in ``ReportContent/sampleGroups``.
+    /// The group of each related sample; see ``ReportContent/sampleGroups``.
     let sampleGroups: [String: String]
     package let defects: DefectSurvey
-    /// The values whose verdicts a confound has withheld. They follow from the tests, which need the other fields.
+    /// The values whose verdicts a confound has withheld. `dispute` fills this later, because the tests need the means first.
     private var disputed: Set<Key> = []
 
     private struct Key: Hashable {
@@ -55,7 +56,7 @@ public struct Aggregates: Sendable {
         }
         for variant in content.variants {
             for metric in content.metrics {
-                // A metric of sets has one value, which stands for the mean.
+                // A distribution metric has a single value, which takes the place of the mean.
                 if let value = set(variant.id, metric.id), var summary = Summary([value.value]) {
                     summary.count = value.videos
                     all.append(
@@ -78,7 +79,7 @@ public struct Aggregates: Sendable {
                 }
             }
         }
-        // Variants with samples of their own lack none of the others'.
+        // If the variants share no sample, none of them is expected to have the others' samples.
         if content.scoredSamples.areDisjoint {
             for index in all.indices { all[index].expectedVideos = all[index].summary.count }
         }
@@ -88,7 +89,7 @@ public struct Aggregates: Sendable {
             })
     }
 
-    /// The mean over all videos (nil), or over those of one category; nil without a value.
+    /// Computes the mean of one category, or of all videos if `category` is nil. Returns nil if no video has a value.
     private func group(
         _ variantID: String, _ metric: MetricInfo, _ category: String?, expected: Int
     ) -> Aggregate? {
@@ -108,7 +109,7 @@ public struct Aggregates: Sendable {
         return interval(metric, groups(of: compared(variantID, metric.id, category: category)))
     }
 
-    /// Why the value for all videos has no interval; nil if it has one, or if there is no value.
+    /// Returns the reason why the value for all videos has no interval, or nil if it has one or if there is no value.
     package func missingInterval(variantID: String, metric: String) -> MissingEstimate? {
         guard let group = group(variantID: variantID, metric: metric), group.interval == nil else {
             return nil
@@ -132,6 +133,7 @@ public struct Aggregates: Sendable {
         disputed.contains(Key(variantID: variantID, metric: metric.id, category: category))
     }
 
+    /// Marks the values as disputed whose comparisons a confound can explain, over all videos and in the affected categories.
     mutating func dispute(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
         for pair in pairs {
             if !pair.withholding.isEmpty {
@@ -152,7 +154,7 @@ public struct Aggregates: Sendable {
         }
     }
 
-    /// Whether a mean is that of a trial: it comes from a run over half of the videos or fewer.
+    /// Whether a mean comes from a trial run, which has scored at most half of the videos.
     func isTrial(_ variantID: String, _ metric: String) -> Bool {
         unscored[Key(variantID: variantID, metric: metric)].map { $0 >= all(variantID, metric).count }
             ?? false
@@ -163,7 +165,7 @@ public struct Aggregates: Sendable {
         sets[Key(variantID: variantID, metric: metric)]
     }
 
-    /// The scores behind a mean.
+    /// Returns the scores that count in a mean. For a ranked variant, these are the scores of the shared samples.
     package func compared(_ variantID: String, _ metric: String, category: String? = nil) -> [ReportContent
         .Score]
     {
@@ -199,7 +201,8 @@ public struct Aggregates: Sendable {
         return Wilson.interval(ofRate: counts, level: bootstrap.level)
     }
 
-    /// nil where all videos have as many terms: then it is the mean over videos.
+    /// Returns the mean in which each video is weighted by its number of terms, such as frames. Returns nil if those numbers
+    /// are unknown or all equal.
     static func termWeightedMean(_ scores: [ReportContent.Score]) -> Double? {
         let terms = scores.compactMap(\.terms)
         guard terms.count == scores.count, Set(terms).count > 1 else { return nil }
@@ -213,7 +216,7 @@ public struct Aggregates: Sendable {
         return scores.grouped { sampleGroups[$0.video.sample] ?? $0.video.sample }
     }
 
-    /// Neighbouring scores with the same sample belong together; the scores come sorted by sample.
+    /// Groups the scores by sample. They must be sorted by sample.
     fileprivate static func clusters(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
         scores.reduce(into: []) { clusters, score in
             if clusters.last?.last?.video.sample == score.video.sample {
@@ -237,7 +240,7 @@ public struct Aggregate: Sendable, Codable, Equatable {
     package var variantID: String
     /// Id of the metric.
     public var metric: String
-    /// nil for all videos.
+    /// The category, or nil for all videos.
     public var category: String?
     /// Number of videos that the variant should have.
     public var expectedVideos: Int
@@ -245,9 +248,9 @@ public struct Aggregate: Sendable, Codable, Equatable {
     public var samples: Int
     /// Statistics over videos with equal weight. `count` is the number of videos with a value.
     public var summary: Summary
-    /// Confidence interval of the value for all videos: a bootstrap-t interval for means, Wilson's for rates and a
-    /// jackknife interval for distribution metrics, all clustered by sample. It need not be symmetric. nil for one
-    /// category and for too few samples.
+    /// The confidence interval of the value for all videos: a bootstrap-t interval for means, Wilson's for rates and a
+    /// jackknife interval for distribution metrics, all clustered by sample. It need not be symmetric. It is nil for a single
+    /// category, and if there are too few samples.
     public var interval: Interval?
     /// The mean over all frames or other terms of all videos, if videos differ in length. VBench averages some
     /// metrics this way.
@@ -319,7 +322,7 @@ package struct SeedScatter: Sendable, Codable, Equatable {
         case variantID = "variant", metric, seeds, split
     }
 
-    /// For every variant with several seeds and every metric of single videos.
+    /// Splits the variance for every per-video metric and every variant with several seeds.
     package static func all(in content: ReportContent, _ aggregates: Aggregates) -> [SeedScatter] {
         content.metrics.flatMap { metric in
             content.variants.filter { $0.seeds.count > 1 }.compactMap { variant in

@@ -1,18 +1,21 @@
 import Statistics
 
-/// A paired difference with its interval, test and verdict. ``Evidence`` corrects it over the whole report.
+/// The result of comparing a model with a baseline in one metric: the paired difference, its interval, its test and the
+/// verdict.
+///
+/// ``Evidence`` corrects it for the number of tests in the whole report.
 package struct Assessment: Sendable, Codable, Equatable {
     /// Where the interval and the p value come from.
     package enum Test: String, Sendable, Codable {
         case permutation, jackknife
         case drawnPermutation = "drawn_permutation"
-        /// For runs that stop early. Its interval is corrected for multiple comparisons, too.
+        /// The test for runs that stop early. Its interval is corrected for multiple comparisons, too.
         case confidenceSequence = "confidence_sequence"
         /// The permutation test of all differences of a report together.
         case maxT = "max_t"
     }
 
-    /// Means over the pairs, unscaled; for distribution metrics, the values of the sets.
+    /// The unscaled means over the paired videos. For a distribution metric, they are the values of the two sets.
     package private(set) var mean: Double
     package private(set) var baselineMean: Double
     /// Model minus baseline.
@@ -24,26 +27,26 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// Number of samples behind the pairs; nil for distribution metrics.
     package private(set) var samples: Int?
     package private(set) var method = Test.permutation
-    /// Two-sided; nil if no test holds for these data.
+    /// The two-sided p value, or nil if no test is valid for these data.
     package private(set) var pValue: Double?
-    /// After the correction for multiple tests.
+    /// The p value after the correction for multiple tests.
     package private(set) var adjustedPValue: Double?
     /// Number of tests that the correction is over.
     package private(set) var tests = 1
     package private(set) var direction: Direction
     /// The equivalence margin, unscaled.
     package private(set) var margin = 0.0
-    /// Why no result of the test would have counted.
+    /// The reason why there is no valid test, or nil if there is one.
     package private(set) var notTested: Shortfall?
     package private(set) var verdict = Verdict.notEnoughData
-    /// For a sequential test: whether it has met the rule for stopping.
+    /// Whether a sequential test has met the rule for stopping. It is nil for other tests.
     package private(set) var isDecided: Bool?
-    /// For IS, and for a distance to paired reference videos. The p value is then that of this test.
+    /// The substitute test for IS, and for a distance to paired reference videos. If it is set, the p value comes from it.
     package private(set) var kernel: KernelTest?
     /// The confounds that could change the metric, also if they cost no verdict; nil for none.
     package internal(set) var differences: [ConditionDifference]?
 
-    /// Corrected over the whole report. Where there is one, it decides about equivalence.
+    /// The interval that is corrected over the whole report. If it is set, it decides about equivalence.
     private(set) var jointInterval: Interval?
     /// The size of the tested difference in multiples of its standard error; nil unless the report's joint test has it.
     private(set) var standardErrors: Double?
@@ -77,17 +80,18 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// The verdict as tables print it.
     package var words: String {
         guard isIdentical != true else { return "identical videos" }
-        // A doubt below the table names the cause.
+        // The cause is not repeated here, because a note below the table names it.
         guard !isWithheld else { return "not tested" }
         let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
         guard notTested == nil else { return "not tested" + unlike }
         return (verdict == .notEnoughData ? "undecided" : verdict.words) + unlike
     }
 
-    /// Whether a confound has cost it its verdict.
+    /// Whether the verdict is withheld because a confound can explain the result.
     package var isWithheld: Bool { notTested?.reason == .confounded }
 
-    /// The test of a report, with the interval and the p value that the same difference has before any correction.
+    /// Returns this corrected test with a missing interval and p value filled in from the uncorrected test of the same
+    /// difference.
     func completed(by uncorrected: Assessment?) -> Assessment {
         var test = self
         test.interval = interval ?? uncorrected?.interval
@@ -97,7 +101,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         return test
     }
 
-    /// For an interaction, which is neither good nor bad.
+    /// A copy whose verdict is "higher" or "lower" instead of "better" or "worse". An interaction is neither good nor bad.
     var withoutDirection: Assessment {
         var other = self
         other.direction = .neither
@@ -105,6 +109,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         return other
     }
 
+    /// Removes the verdict because confounds of these kinds can explain it.
     mutating func withhold(because causes: [ConditionDifference.Kind]) {
         // The values of so small a set are not ranked anyway.
         guard notTested?.reason != .smallSet else { return }
@@ -114,6 +119,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         dropTest(reason ?? Shortfall(reason: .confounded, samples: samples ?? 0, causes: causes))
     }
 
+    /// Discards the p values, and records why the difference is not tested.
     mutating func dropTest(_ reason: Shortfall) {
         notTested = reason
         pValue = nil
@@ -129,7 +135,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         return interval.lower > 0 || interval.upper < 0 || max(-interval.lower, interval.upper) < margin
     }
 
-    /// The baseline against the model, with the same margin.
+    /// The comparison of the baseline against the model, with the same margin.
     package var reversed: Assessment {
         var other = self
         other.mean = baselineMean
@@ -160,6 +166,7 @@ package struct Assessment: Sendable, Codable, Equatable {
     /// The margin as a share of the baseline's value.
     var relativeMargin: Double { baselineMean == 0 ? 0 : margin / abs(baselineMean) }
 
+    /// Recomputes the verdict. There is none if the kernel test contradicts the metric by more than the margin.
     private mutating func decide() {
         if let kernel, notTested == nil || notTested?.reason == .disagreement {
             let isContradicted = kernel.contradicts(difference) && !kernel.isWithin(relativeMargin)
@@ -190,7 +197,7 @@ package struct Assessment: Sendable, Codable, Equatable {
             baseline: baselineMean)
     }
 
-    /// Holm's correction, for the tests of single categories. They are not among those of `Evidence`.
+    /// Applies Holm's correction to a family of tests, such as those of single categories, which `Evidence` does not cover.
     static func corrected(_ family: [Assessment]) -> [Assessment] {
         var adjusted = Holm.adjusted(family.filter { $0.method != .confidenceSequence }.compactMap(\.pValue))[
             ...]
@@ -245,7 +252,7 @@ extension Assessment {
         }
     }
 
-    /// The state at the first test that decides. Every sample has the same weight.
+    /// Runs a sequential test, and keeps its state at the first sample count that decides. Every sample has the same weight.
     init?(_ clusters: [PairedScores.Cluster], in sequence: SampleSequence, _ method: Method) {
         let bySample = Dictionary(clusters.map { ($0.sample, $0) }) { first, _ in first }
         let ordered = sequence.order.map { bySample[$0] }
@@ -256,7 +263,7 @@ extension Assessment {
         count = ordered.prefix(outcome.position).reduce(0) { $0 + ($1?.pairs.count ?? 0) }
     }
 
-    /// The same for a kernel distance.
+    /// Runs a sequential test of a kernel distance. A look is the distance after a certain number of samples.
     init?(
         _ looks: [SequentialKernelTest.Look], against others: [SequentialKernelTest.Look],
         in sequence: SampleSequence, _ method: Method
@@ -283,7 +290,7 @@ extension Assessment {
         isDecided = outcome.isDecided
     }
 
-    /// From a fixed number of samples. The seeds of a sample stay together.
+    /// Runs a paired permutation test on a fixed number of samples. The seeds of a sample stay together.
     init?(_ clusters: [PairedScores.Cluster], _ method: Method) {
         let pairs = clusters.flatMap(\.pairs)
         guard !pairs.isEmpty else { return nil }
@@ -304,7 +311,7 @@ extension Assessment {
         margin = method.margin.width(baseline: baselineMean)
     }
 
-    /// From the values of two sets. Only sets of the same samples, seeds and reference can be paired.
+    /// Compares two values of a distribution metric. Returns nil unless both have the same samples, seeds and reference.
     init?(
         _ set: ReportContent.SetValue, against other: ReportContent.SetValue, samples: Int, _ method: Method
     ) {
@@ -345,6 +352,8 @@ extension Assessment {
 
 // Tests that share the error rate of a whole report.
 extension Assessment {
+    /// Takes the result of one difference from the report's joint max-T test.
+    ///
     /// - Parameter needed: the fewest independent samples for a verdict.
     init(_ outcome: MaxTTest.Outcome, samples: Int, needed: Int, tests: Int, _ method: Method) {
         self.tests = tests
@@ -367,7 +376,8 @@ extension Assessment {
         decide()
     }
 
-    /// A distribution metric, with the verdict of its scores in the joint test. Its own interval serves only to show equivalence.
+    /// Returns this comparison of a distribution metric with the verdict that its per-sample scores got in the joint test. The
+    /// metric's own interval serves only to show equivalence.
     ///
     /// - Parameters:
     ///   - scored: the joint test of the scores.
@@ -390,7 +400,7 @@ extension Assessment {
         return result
     }
 
-    /// A test of a distribution metric with Bonferroni's correction.
+    /// Applies Bonferroni's correction to the test of a distribution metric, which may use `share` of the significance level.
     func limited(toShare share: Double, samples: Int) -> Assessment {
         var result = self
         result.samples = samples
@@ -429,7 +439,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
         case noise = "mostly_noise"
         /// The `KernelTest` significantly prefers the model that has the worse value.
         case disagreement = "kernel_distance_disagrees"
-        /// Neither a sequential test nor that of a distribution metric without `SampleScores` knows of groups.
+        /// Some samples are related. Sequential tests, and distribution metrics without `SampleScores`, need independent ones.
         case relatedSamples = "related_samples"
         /// A `Confound` can explain the result.
         case confounded
@@ -454,7 +464,7 @@ package struct Shortfall: Sendable, Codable, Hashable {
         PairedPermutationTest.minimumClusters(level: Comparison.level, tests: tests)
     }
 
-    /// For a withheld verdict: that the samples would be too few for one anyway.
+    /// The lack of samples that would prevent a verdict even without the confound. It is nil unless the verdict is withheld.
     package var lackOfSamples: Shortfall? {
         guard reason == .confounded, needed != nil else { return nil }
         return Shortfall(reason: .fewSamples, samples: samples, needed: needed, countsGroups: countsGroups)
@@ -483,7 +493,8 @@ package struct Shortfall: Sendable, Codable, Hashable {
 }
 
 extension Shortfall {
-    /// nil if the values of a distribution metric can be compared.
+    /// Returns nil if the values of a distribution metric can be compared, and otherwise says that the sets are too small or
+    /// noisy.
     init?(sets: [ReportContent.SetValue], samples: Int) {
         guard let videos = sets.map({ min($0.videos, $0.vectors) }).min() else { return nil }
         let samples = min(samples, videos)

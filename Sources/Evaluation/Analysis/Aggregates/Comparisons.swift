@@ -2,21 +2,21 @@ import Statistics
 
 /// The differences that a report lists: between pairs of variants, and the effects of a factorial ablation.
 ///
-/// Their verdicts are those of `Evidence`, to which this adds the interval and the p value before any correction. It has all pairs
-/// or, among many variants, the planned ones and the best against the rest.
+/// The verdicts come from `Evidence`. This type adds the interval and the p value before any correction. It compares all pairs
+/// of variants or, if there are many, the planned pairs and the best variant against each other one.
 public struct Comparisons: Sendable {
-    /// Sorted by pair of variants, then by metric. Empty for a run with a stopping rule.
+    /// The comparisons, sorted by pair of variants and then by metric. The list is empty for a run with a stopping rule.
     public private(set) var all: [Comparison] = []
-    /// The pairs that are tested in some metric: a row, and one above it.
+    /// The pairs that are tested in at least one metric. The baseline of each is the variant that the tables list earlier.
     package private(set) var pairs: [Pair] = []
     /// The planned comparisons between ranked variants, by metric.
     package private(set) var contrasts: [Contrast] = []
     /// The main effects and interactions of factorial ablations, by metric.
     package private(set) var effects: [FactorialEffect] = []
-    /// By metric. A pair is there in one of its two orders.
+    /// The results by metric id and pair. Each pair is stored in only one of its two orders.
     private var assessments: [String: [Pair: Assessment]] = [:]
     private var tested: Set<Pair> = []
-    /// Those of them that do not depend on which variant is best in a metric.
+    /// The tested pairs that do not depend on which variant is best in a metric.
     private var alwaysTested: Set<Pair> = []
 
     /// Ids of two variants.
@@ -27,7 +27,7 @@ public struct Comparisons: Sendable {
         var reversed: Pair { Pair(variantID: baseline, baseline: variantID) }
     }
 
-    /// None, for a variant that is alone.
+    /// Creates an empty list, for a report with a single variant.
     init() {}
 
     init(
@@ -114,11 +114,11 @@ public struct Comparisons: Sendable {
 extension Comparisons.Pair {
     package init(_ step: Design.Step) { self.init(variantID: step.variant, baseline: step.baseline) }
 
-    /// Whether planned comparisons stand for this pair.
+    /// Whether both variants take part in a planned comparison.
     package func isCovered(by design: Design) -> Bool { design.covers([variantID, baseline]) }
 }
 
-/// The pairs of a report's rows that may be compared: each a row and one above it.
+/// Lists the pairs of variants that may be compared. Both must share a protocol, and the baseline is the earlier table row.
 struct RowPairs {
     private let rows: [Variant]
     private let indicesByMetric: [String: Int]
@@ -132,13 +132,13 @@ struct RowPairs {
         rows.indices.flatMap { row in (0..<row).compactMap { pair(row, above: $0) } }
     }
 
-    /// Each row against the named baseline or the default, wherever that stands; empty if there is none.
+    /// The pairs of each variant with the named baseline or the default variant. The list is empty if there is neither.
     var againstStatedBaseline: [Comparisons.Pair] {
         guard let baseline = rows.namedBaseline.flatMap({ indicesByMetric[$0.id] }) else { return [] }
         return rows.indices.filter { $0 != baseline }.compactMap { pair($0, above: baseline) }
     }
 
-    /// Those of some pairs that are among `all`, once each and in its order.
+    /// Returns the given pairs that may be compared, without duplicates, in the direction and order of `all`.
     func ordered(_ pairs: [Comparisons.Pair]) -> [Comparisons.Pair] {
         let indices = pairs.map {
             [indicesByMetric[$0.variantID], indicesByMetric[$0.baseline]].compactMap(\.self).sorted(by: >)
@@ -176,13 +176,13 @@ public struct Comparison: Sendable, Codable, Equatable {
     /// Number of pairs of videos, or of blocks for set values.
     public var count: Int
     public var method: Method
-    /// Two-sided, before any correction; 1 if no test holds for these data.
+    /// The two-sided p value before any correction. It is 1 if no test is valid for these data.
     public var pValue: Double
     /// The p-value after the correction over all tests of the report.
     public var adjustedPValue: Double
     /// False if there are too few samples for a significant result, or if a defect could explain one.
     public var isDecidable: Bool
-    /// As in ``Assessment``.
+    /// This property and the following ones are copied from the ``Assessment``.
     package var verdict: Verdict?
     package var interval: Interval?
     package var margin: Double?
@@ -204,7 +204,7 @@ public struct Comparison: Sendable, Codable, Equatable {
 
     public var isSignificant: Bool { isDecidable && adjustedPValue < Self.level }
 
-    /// nil for a sequential test.
+    /// Returns nil unless the assessment comes from one of the tests of `Method`, which excludes sequential tests.
     fileprivate init?(_ metric: String, _ pair: Comparisons.Pair, _ assessment: Assessment) {
         guard let method = Method(rawValue: assessment.method.rawValue) else { return nil }
         self.metric = metric

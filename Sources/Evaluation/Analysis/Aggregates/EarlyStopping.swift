@@ -1,7 +1,8 @@
 import Statistics
 
-/// What a run with a stopping rule has decided, and how much work that took.
+/// A summary of a run with a stopping rule: which comparisons it has decided, and how many videos that took.
 package struct EarlyStopping: Sendable, Codable, Equatable {
+    /// The numbers of samples and videos that one variant has used.
     package struct StoppedVariant: Sendable, Codable, Equatable {
         package var variant: String
         package var samples: Int
@@ -17,11 +18,11 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         package var assessment: Assessment
     }
 
-    /// Of the whole test set.
+    /// The numbers of samples and videos that the run would have needed without stopping early.
     package let totalSamples: Int
     package let totalVideos: Int
     package let usedVideos: Int
-    /// Without reference videos.
+    /// The competing variants, which excludes reference videos and controls.
     package let variants: [StoppedVariant]
     package let decisions: [Decision]
     /// The number of decisions that are still open.
@@ -31,7 +32,7 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         case totalSamples, totalVideos, usedVideos, variants, decisions, undecided
     }
 
-    /// nil for a run without a stopping rule.
+    /// Returns nil for a run without a stopping rule.
     package init?(_ report: Report) {
         let content = report.content
         guard let rule = content.stopping else { return nil }

@@ -1,5 +1,6 @@
 import Statistics
 
+/// The correlation of two metrics over the videos that have a score in both.
 package struct MetricCorrelation: Sendable, Codable, Equatable {
     /// Ids of the metrics, in the order of the report.
     package var metric: String
@@ -39,7 +40,7 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
         }
     }
 
-    /// The values minus the mean of their group; exactly 0 for a group of equal values.
+    /// Subtracts from each value the mean of the values with the same name. A group of equal values gives exactly 0.
     private static func centred(_ values: [Double], by names: [String]) -> [Double] {
         let groups = Dictionary(grouping: values.indices) { names[$0] }.mapValues { indices in
             let groupValues = indices.map { values[$0] }

@@ -1,13 +1,15 @@
 import Statistics
 
-/// Which variants are ranked with each other. Different protocols are never mixed, and
-/// a variant that lacks more than a tenth of the samples takes none away from the others.
+/// Decides which variants are ranked with each other.
+///
+/// Variants with different protocols are never mixed. A variant that lacks more than a tenth of the samples is not ranked, so
+/// that it does not shrink the samples on which the others are compared.
 public struct RankedVariants: Sendable, Codable, Equatable {
     /// A variant that is not ranked.
     public struct Apart: Sendable, Codable, Equatable {
         package var variantID: String
         package var reason: String
-        /// Whether it only lacks samples.
+        /// Whether the only reason is that the variant lacks samples.
         package private(set) var isShort = false
 
         init(variantID: String, reason: String, isShort: Bool) {
@@ -30,13 +32,15 @@ public struct RankedVariants: Sendable, Codable, Equatable {
     private enum CodingKeys: String, CodingKey { case ranked, apart, pooled, blocks }
 
     package init(_ content: ReportContent) {
-        // Where several groups are as large, the variants that belong to all of them; never a single one.
+        // If several protocol groups are equally large, only the variants in all of them are ranked, and at least two are
+        // needed.
         let groups = Self.largestGroups(content.variants.filter(\.competes))
         let groupSets = groups.map(Set.init)
         let shared = (groups.first ?? []).filter { id in groupSets.allSatisfy { $0.contains(id) } }
         let alike = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
-        // Of a variant with values of sets alone, no samples are known; the sizes of its sets count, metric by metric.
+        // The samples of a variant with only distribution metrics are unknown. `CommonSamples` checks the sizes of its sets
+        // instead.
         let withSets = Set(content.setValues.map(\.variantID))
         let counted = alike.filter { scored[$0] != nil || !withSets.contains($0) }
         let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
@@ -73,7 +77,8 @@ public struct RankedVariants: Sendable, Codable, Equatable {
         }
     }
 
-    /// Ids of variants that share a protocol, real videos and controls apart; in the order of their first rows.
+    /// Returns the largest groups of variants that share a protocol, as ids, in the order of their first rows. Real videos and
+    /// controls are never grouped with models.
     private static func largestGroups(_ variants: [Variant]) -> [[String]] {
         let kinds = variants.uniqued { ["\($0.competes)"] + $0.protocolNames }
         let groups = kinds.flatMap { variant in
@@ -93,7 +98,7 @@ public struct RankedVariants: Sendable, Codable, Equatable {
 }
 
 extension Variant {
-    /// Names under which the videos may be compared.
+    /// The names of the protocols under which the videos may be compared.
     var protocolNames: [String] { protocols ?? [Variant.nativeProtocol] }
 
     package var protocolText: String {
@@ -103,7 +108,7 @@ extension Variant {
     }
 }
 
-/// How many of the samples a variant has that lacks more than a tenth of them.
+/// The sample counts of a variant that lacks more than a tenth of the expected samples, and is therefore not ranked.
 package struct Shortage: Hashable, Sendable {
     var samples: Int
     var expected: Int
@@ -115,14 +120,16 @@ package struct Shortage: Hashable, Sendable {
     /// Whether a variant that lacks this many is still ranked.
     package static func tolerates(_ lacking: Int, of expected: Int) -> Bool { 10 * lacking <= expected }
 
-    /// nil for a variant that has enough.
+    /// Returns nil if the variant has enough samples.
     private init?(_ samples: Int, of expected: Int) {
         guard !Self.tolerates(expected - samples, of: expected) else { return nil }
         (self.samples, self.expected) = (samples, expected)
     }
 
-    /// By variant, from the samples that each has. Expected are those that at least half of the variants have: one
-    /// variant with more than the others does not make them incomplete. Variants without common samples lack none.
+    /// Finds the variants that lack samples, given the samples of each variant id.
+    ///
+    /// A sample is expected if at least half of the variants have it, so one variant with extra samples does not make the
+    /// others incomplete. If the variants have no samples in common, none lacks any.
     static func all(_ samples: [String: Set<String>]) -> [String: Shortage] {
         func all(_ kept: [String: Set<String>]) -> [String: Shortage] {
             let counts = [String: Int](kept.values.joined().map { ($0, 1) }, uniquingKeysWith: +)
@@ -130,32 +137,32 @@ package struct Shortage: Hashable, Sendable {
             let found = kept.compactMapValues { variantSamples in
                 Shortage(variantSamples.count { expected[$0] != nil }, of: expected.count)
             }
-            // Without those that lack samples, others may have to be expected.
+            // Repeat without the incomplete variants, because further samples may then reach half of the remaining ones.
             return found.isEmpty
                 ? found : found.merging(all(kept.filter { found[$0.key] == nil })) { first, _ in first }
         }
         return samples.areDisjoint ? [:] : all(samples)
     }
 
-    /// The same for sets, of which only the size is known: as if they shared the samples of the smaller ones.
+    /// Finds the incomplete variants from set sizes alone. It assumes that larger sets contain the samples of smaller ones.
     static func all(sizes: [String: Int]) -> [String: Shortage] {
         all(sizes.mapValues { size in Set((0..<size).map(String.init)) })
     }
 }
 
 extension [String: Set<String>] {
-    /// Whether several variants have samples, and none is another's.
+    /// Whether at least two variants have samples, and no sample belongs to two variants.
     var areDisjoint: Bool {
         let filled = values.filter { !$0.isEmpty }
         return filled.count > 1 && filled.reduce(0) { $0 + $1.count } == Set(filled.joined()).count
     }
 }
 
-/// What one metric ranks: the variants, and the samples that their means, tests and marks are about.
+/// The variants that are ranked in one metric, and the shared samples that their means, tests and marks are computed from.
 package struct CommonSamples: Sendable {
-    /// The samples that all of the variants have a value for; none for metrics of sets.
+    /// The samples for which all ranked variants have a value. The set is empty for distribution metrics.
     package var names: Set<String> = []
-    /// Whether some of the variants have more, which their means leave out.
+    /// Whether some variants have further samples, which their means exclude.
     package var isPartial = false
     /// Ids of the ranked variants with a value, in the tables' order.
     package private(set) var variantIDs: [String]
@@ -181,6 +188,7 @@ package struct CommonSamples: Sendable {
             || category.map { !categories.contains($0) } == true
     }
 
+    /// Finds the ranked variants and their shared samples for each metric id.
     static func all(in content: ReportContent, ranked: [String]) -> [String: CommonSamples] {
         func common(_ variants: some Collection<String>, _ short: [String: Shortage]) -> CommonSamples {
             let variantIDs = Set(variants)

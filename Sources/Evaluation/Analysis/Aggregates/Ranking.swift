@@ -1,26 +1,26 @@
 import Statistics
 
-/// How the variants of a report stand against each other: who is ranked, on which samples, the tests, and the best.
+/// The ranking of a report's variants: which of them are ranked, on which samples, their tests, and the leaders of each metric.
 package struct Ranking: Sendable {
     package let variants: RankedVariants
     /// Means over the samples that the ranked variants share.
     @Boxed private(set) var aggregates: Aggregates
     package let evidence: Evidence
-    /// By metric.
+    /// The pairs of variants that have confounds, by metric id.
     private(set) var confoundedPairs: [String: [ConfoundedPair]] = [:]
-    /// Only files and the details need these.
+    /// The comparisons are computed on demand, because only result files and the report's details need them.
     private(set) var comparisons = Deferred { Comparisons() }
-    /// By metric: the best variants, and why there are none.
+    /// The best variants, or the reason why there are none, by metric id.
     package private(set) var leaders: [String: Leaders] = [:]
-    /// By metric: why it cannot rank the variants, where that is particular to the metric.
+    /// The reason why a metric cannot rank the variants, by metric id. A general lack of samples is in `shortage` instead.
     package private(set) var unranked: [String: String] = [:]
-    /// What to do where samples are too few for a leader in any metric.
+    /// A sentence that says how many samples are needed. It is set if no metric has a leader and some have too few samples.
     package private(set) var shortage: String?
     @Boxed private var content: ReportContent
     private let bootstrap: ClusterBootstrap
     private var selection = Selection()
 
-    /// - Returns: nil where there is nothing to compare.
+    /// Returns nil if there are fewer than two variants.
     init?(_ content: ReportContent, _ design: Design, _ bootstrap: ClusterBootstrap) {
         guard content.variants.count > 1 else { return nil }
         self.content = content
@@ -49,7 +49,7 @@ package struct Ranking: Sendable {
             + "no difference can be significant; at least \(needed) are needed."
     }
 
-    /// The same with the leaders among the selected variants, by the tests of the whole.
+    /// Returns the ranking with leaders chosen among the selected variants. The tests remain those of the whole report.
     func showing(_ selection: Selection) -> Ranking {
         guard selection.variants != nil else { return self }
         var ranking = self
@@ -58,7 +58,7 @@ package struct Ranking: Sendable {
         return ranking
     }
 
-    /// A difference from a variant that is not selected disputes no value.
+    /// Finds the disputed values and the leaders of each metric. Confounds with variants that are not selected are ignored.
     private mutating func rank() {
         aggregates = evidence.aggregates
         for metric in content.metrics {
@@ -107,9 +107,9 @@ package struct Leaders: Sendable {
     package enum Undecided: Sendable, Hashable {
         /// So few samples could not show a difference.
         case fewSamples(Int)
-        /// Most of the values comes from the sets being small.
+        /// The values consist mostly of the bias or noise of small sets.
         case noise(videos: Int)
-        /// The variants do not have the same videos; no test is about their means.
+        /// The variants do not have the same videos, so the paired tests do not apply to their means.
         case differentVideos
         /// No test holds for these data.
         case noTest
@@ -129,9 +129,9 @@ package struct Leaders: Sendable {
 
     /// Ids of the variants that are marked, the best one first.
     package private(set) var variantIDs: [String] = []
-    /// Their positions, by id.
+    /// The index of each marked variant in `variantIDs`.
     package private(set) var ranks: [String: Int] = [:]
-    /// How many of them have the best mean.
+    /// The number of marked variants that tie for the best mean.
     package private(set) var best = 0
     package private(set) var undecided: Undecided?
     fileprivate private(set) var shortfall: Shortfall?
@@ -171,7 +171,7 @@ package struct Leaders: Sendable {
             }
             return
         }
-        // A test that contradicts the order of the means is about other videos than these are.
+        // If a test contradicts the order of the means, it was made on other videos than the means.
         guard leads.count == order.count - 1, leads.allSatisfy({ $0.lead >= 0 }) else {
             undecided = .differentVideos
             return

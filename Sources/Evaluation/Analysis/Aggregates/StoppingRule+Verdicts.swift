@@ -1,6 +1,8 @@
 import Statistics
 
 extension StoppingRule {
+    /// Creates the rule for a run. It waits for the comparisons with the stated baseline or, without one, for the planned
+    /// comparisons and the pairs that these do not cover.
     package init(metrics: [String], variants: [Variant], seed: UInt64, order: [String]) {
         let design = Design(variants)
         let rows = RowPairs(variants)
@@ -45,7 +47,7 @@ package struct StoppingTest {
         return evidence.test(of: pair.variant, against: pair.baseline, in: metric)?.isDecided == true
     }
 
-    /// The same for a kernel distance.
+    /// Whether the comparison of a kernel distance is decided at the current number of samples.
     package func isDecided(
         _ pair: StoppingRule.Pair, in id: String, by look: SequentialKernelTest.Look,
         against other: SequentialKernelTest.Look
@@ -57,7 +59,7 @@ package struct StoppingTest {
 }
 
 extension ClusterBootstrap {
-    /// For aggregates whose intervals nobody reads.
+    /// A cheap bootstrap for aggregates whose intervals are never read.
     static var forMeansAlone: ClusterBootstrap { ClusterBootstrap(resamples: 100) }
 }
 

@@ -18,7 +18,7 @@ package struct VBenchCoverage: Sendable {
 
     package let variantID: String
     let mode: VBenchDimension.Mode
-    /// Those that were asked for, in VBench's order.
+    /// The dimensions that were requested, in VBench's order.
     package let dimensions: [Dimension]
 
     static let videosPerPrompt = 5
@@ -35,9 +35,9 @@ package struct VBenchCoverage: Sendable {
     package static let warning =
         "Videos that VBench expects are missing: do not compare the scores with its leaderboard."
 
-    /// nil unless the prompts are VBench's and one of its dimensions was asked for.
+    /// Returns nil unless the prompts are VBench's and one of its dimensions was requested.
     ///
-    /// - Parameter isCompared: whether only the videos count that the tables compare, or all of the model.
+    /// - Parameter isCompared: true to count only the videos that the tables compare, false to count all videos of the model.
     package init?(
         of variantID: String, _ mode: VBenchDimension.Mode, _ content: ReportContent,
         _ aggregates: Aggregates,
@@ -45,7 +45,8 @@ package struct VBenchCoverage: Sendable {
     ) {
         guard content.hasVBenchPrompts else { return nil }
         let asked = Set(content.metrics.map(\.id))
-        // VBench, too, looks at such videos and drops them: those that move for flickering, those without the object for colour.
+        // Dropped videos count as found, because VBench drops them too: moving ones for flickering, those without the object
+        // for colour.
         let dropped = content.scores.filter { score in
             guard case .leftOut? = score.cause else { return false }
             return score.video.variantID == variantID
@@ -60,7 +61,7 @@ package struct VBenchCoverage: Sendable {
             let scored =
                 isCompared ? aggregates.compared(variantID, metric) : aggregates.all(variantID, metric)
             let seen = scored + dropped.filter { $0.metric == metric }
-            // For flickering, any number may be among the five static videos of a prompt.
+            // For flickering, a video with any number may be among the five static videos of a prompt.
             let found =
                 metric == dimension.staticMetric(mode)
                 ? seen.grouped(by: \.video.sample).reduce(0) { $0 + min($1.count, Self.videosPerPrompt) }
@@ -82,7 +83,7 @@ extension Report {
         !VBenchDimension.Mode.allCases.flatMap(vbenchCoverage).allSatisfy(\.isComplete)
     }
 
-    /// Of every model.
+    /// Returns the coverage of every competing model.
     package func vbenchCoverage(_ mode: VBenchDimension.Mode) -> [VBenchCoverage] {
         content.variants.filter(\.competes).compactMap {
             VBenchCoverage(of: $0.id, mode, content, aggregates)

@@ -41,6 +41,7 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         }
     }
 
+    /// Whether the metrics include all dimensions of the Quality score or of the Semantic score.
     package static func isAsked(_ mode: VBenchDimension.Mode, by metrics: [MetricInfo]) -> Bool {
         let asked = Set(metrics.map(\.id))
         return [Part.quality, .semantic].contains { part in
@@ -48,7 +49,7 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         }
     }
 
-    /// Of every model and protocol for which all dimensions of Quality or of Semantic were asked for.
+    /// Computes the scores of every model, in each protocol for which all dimensions of Quality or of Semantic were requested.
     static func all(in content: ReportContent, _ aggregates: Aggregates, _ bootstrap: ClusterBootstrap)
         -> [VBenchScores]
     {
@@ -85,7 +86,9 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         total = Self.value(.total, values, content.sampleGroups, bootstrap)
     }
 
-    /// - Parameter score: of a dimension, by its name, on the scale 0…1.
+    /// Returns the weighted mean of the normalised dimensions of a part.
+    ///
+    /// - Parameter score: returns the score of a dimension, given its name, on the scale 0…1.
     package static func combined(_ part: Part, _ score: (String) -> Double) -> Double {
         dimensions(of: part).reduce(0) { $0 + share(of: $1, in: part) * $1.normalised(score($1.name)) }
     }

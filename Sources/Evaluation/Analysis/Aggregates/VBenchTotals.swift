@@ -9,7 +9,7 @@ import Statistics
 /// Source: VBench, `scripts/cal_i2v_final_score.py`. Differs: VBench counts missing dimensions as 0; here there are no
 /// totals without all nine, but the limits between which the total lies.
 package struct VBenchTotals: Sendable, Codable, Equatable {
-    /// One of the three.
+    /// The total, or one of the two scores that it is the mean of.
     package enum Part: String, Sendable, Codable, CaseIterable {
         case i2v, quality, total
 
@@ -32,7 +32,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
 
         func normalised(_ score: Double) -> Double { (score - lower) / (upper - lower) }
 
-        /// Its share of the total or one of its halves.
+        /// Returns the weight of this dimension in the total or in one of its halves.
         func share(of part: Part) -> Double {
             if part == .total { return share(of: self.part) / 2 }
             return part == self.part
@@ -52,7 +52,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
         Dimension(metric: "imaging_quality", part: .quality),
     ]
 
-    /// A value with its interval; nil where a dimension has fewer than two samples.
+    /// A value with its interval. The interval is nil if a dimension has fewer than two samples.
     package struct Value: Sendable, Codable, Equatable {
         package var value: Double
         package var interval: Interval?
@@ -67,7 +67,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     package var i2v: Value?
     package var quality: Value?
     package var total: Value?
-    /// What the total can be, whatever scores from 0 to 1 the missing dimensions have.
+    /// The bounds of the total if the missing dimensions can have any score from 0 to 1.
     package var lowest: Double
     package var highest: Double
 
@@ -83,7 +83,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
         return dimensions.count { asked.contains($0.metric) } >= fewest
     }
 
-    /// Of every variant with most of the dimensions.
+    /// Computes the totals of every variant that has at least six of the nine dimensions.
     package static func all(in content: ReportContent, _ aggregates: Aggregates) -> [VBenchTotals] {
         content.variants.map { VBenchTotals($0.id, aggregates) }
             .filter { dimensions.count - $0.missing.count >= fewest }
@@ -101,7 +101,7 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
 
     /// The total or one of its halves.
     ///
-    /// - Parameter score: of a metric, 0…1.
+    /// - Parameter score: returns the score of a metric, from 0 to 1.
     package static func combined(_ part: Part, _ score: (_ metric: String) -> Double) -> Double {
         dimensions.reduce(0) { $0 + $1.share(of: part) * $1.normalised(score($1.metric)) }
     }
@@ -118,11 +118,11 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
 /// The means of a variant's dimensions as VBench forms them, with what every sample adds to their deviations.
 private struct DimensionScores {
     private(set) var means: [String: Double] = [:]
-    /// By metric and sample.
+    /// The contribution of each sample to the deviation of the mean, by metric id and sample.
     private var deviations: [String: [String: Double]] = [:]
     private let groups: [String: String]
 
-    /// Videos weigh as many frames as they have where VBench does it so.
+    /// Videos are weighted by their number of frames in the dimensions where VBench does that.
     init(_ variantID: String, _ aggregates: Aggregates) {
         groups = aggregates.sampleGroups
         for metric in VBenchTotals.dimensions.map(\.metric) where !aggregates.isTrial(variantID, metric) {
@@ -173,10 +173,10 @@ private struct DimensionScores {
 }
 
 extension VBenchTotals {
-    /// What a dimension adds to a total: share · (score − lower)/(upper − lower).
+    /// The contribution of one dimension to a total: share · (score − lower)/(upper − lower).
     package struct Term: Sendable, Codable, Equatable {
         package var metric: String
-        /// nil where the dimension was not measured.
+        /// The mean score, or nil if the dimension was not measured.
         package var score: Double?
         package var lower: Double
         package var upper: Double
@@ -205,7 +205,7 @@ extension VBenchTotals {
         package var baseline: String
         package var value: Double
         package var baselineValue: Double
-        /// Of value − baselineValue, paired by sample.
+        /// The confidence interval of value − baselineValue, paired by sample.
         package var interval: Interval?
 
         private enum CodingKeys: String, CodingKey {
@@ -213,7 +213,7 @@ extension VBenchTotals {
         }
     }
 
-    /// None where one of the variants lacks a dimension.
+    /// Returns the difference in each total, or an empty list if one of the variants lacks a dimension.
     static func differences(
         _ variant: Variant, _ aggregates: Aggregates, to baseline: Variant, _ others: Aggregates
     ) -> [Difference] {

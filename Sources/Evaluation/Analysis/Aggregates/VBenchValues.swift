@@ -2,7 +2,7 @@
 package struct VBenchValues {
     package struct Video {
         package var score: ReportContent.Score
-        /// Differs from the score's value where only some of its clips count.
+        /// The value that counts. It differs from the score's value if only some of the video's clips count.
         package var value: Double
         var weight: Double
     }
@@ -10,12 +10,12 @@ package struct VBenchValues {
     package let videos: [Video]
     package let mean: Double
 
-    /// Static videos or clips of a prompt that count for flickering.
+    /// The number of static videos or clips of a prompt that count for flickering.
     private static let staticCount = 5
-    /// Metrics whose set value weighs every frame the same, not every video.
+    /// The metrics whose mean gives every frame the same weight, instead of every video.
     private static let frameWeighted = ["subject_consistency", "background_consistency", "appearance_style"]
 
-    /// nil without scores.
+    /// Returns nil if there are no scores.
     ///
     /// - Parameters:
     ///   - scores: of one metric, with values, sorted by video.
@@ -46,7 +46,7 @@ package struct VBenchValues {
         return (numbered.isEmpty ? scores : numbered).grouped(by: \.video.sample).flatMap { $0.prefix(most) }
     }
 
-    /// The videos of one prompt with its first five static videos or clips, in the order of their names: 10 comes before 2.
+    /// Keeps the first five static videos or clips of one prompt. Videos are ordered by name, so 10 comes before 2.
     private static func firstStatic(_ scores: [ReportContent.Score]) -> [Video] {
         var remaining = staticCount
         var result: [Video] = []
@@ -60,7 +60,7 @@ package struct VBenchValues {
         return result
     }
 
-    /// What each sample adds to the deviation of the mean: Σ w·(x − mean)/Σ w over its videos.
+    /// The contribution of each sample to the deviation of the mean: Σ w·(x − mean)/Σ w over its videos.
     var deviations: [String: Double] {
         let whole = videos.reduce(0) { $0 + $1.weight }
         return videos.reduce(into: [:]) { sums, video in

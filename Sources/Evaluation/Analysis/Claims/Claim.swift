@@ -24,7 +24,7 @@ package struct Claim: Sendable, Codable, Hashable {
         /// Unscaled, over the samples that were tested.
         package var mean: Double
         package var baselineMean: Double
-        /// Of “no difference”, corrected over the whole page.
+        /// The p value of the hypothesis “no difference”, corrected over the whole page.
         package var pValue: Double
         package var margin: Double?
 
@@ -47,13 +47,13 @@ package struct Claim: Sendable, Codable, Hashable {
     package var baselines: [String] = []
     package var category: String?
     package var samples: Int?
-    /// If the claim needs several tests, the closest one.
+    /// The supporting test. If the claim needs several, this is the one that came closest to failing.
     package var test: Test?
-    /// If it is undecided: the largest difference that is not ruled out, unscaled, and about how many samples would decide
-    /// it if it is real.
+    /// The largest unscaled difference that an undecided claim does not rule out. `samplesNeeded` estimates how many samples
+    /// would decide the claim if the difference is real.
     package var bound: Double?
     package var samplesNeeded: Int?
-    /// A fact in words.
+    /// The wording of a claim that is a plain fact.
     package var text: String?
     /// The number of the finding that states it, from 1; nil if only a mark does.
     package var finding: Int?
@@ -100,7 +100,7 @@ extension Claim {
                 pValue: closest.adjustedPValue ?? 1, margin: closest.margin))
     }
 
-    /// What one test shows; nil if it is undecided.
+    /// Creates the claim that one test supports. Returns nil if the test is undecided.
     package init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment) {
         if test.isIdentical == true {
             self.init(kind: .identical, variants: contrast.variants, baselines: contrast.baselines)
@@ -114,12 +114,12 @@ extension Claim {
     }
 }
 
-/// A difference that has passed its test, seen from the better side. Sentences about differences are made of these alone.
+/// A significant difference, oriented so that the better side comes first. Every sentence about a difference is built from one.
 package struct Lead {
     @Boxed package private(set) var metric: MetricInfo
     package let contrast: VariantContrast
     @Boxed package private(set) var test: Assessment
-    /// In multiples of the metric's automatic margin.
+    /// The size of the difference, in multiples of the metric's automatic margin.
     package let size: Double
 
     package init?(_ contrast: VariantContrast, in metric: MetricInfo, test: Assessment?) {
@@ -165,7 +165,7 @@ extension ReportContent {
     /// The id of the variant that the others are measured against: the stated one, the one that was guessed, the one that a stopping
     /// rule names, the full model, or the first.
     ///
-    /// - Parameter preferred: takes the place of all but the first two of these.
+    /// - Parameter preferred: the id to return if no baseline was stated or guessed.
     package func baseline(preferring preferred: String? = nil) -> String? {
         let variants = variants.filter(\.competes)
         let full = variants.first?.hasComponents == true ? variants.first(where: \.isFullModel) : nil

@@ -3,6 +3,7 @@ import Statistics
 
 /// Whether our numbers can be compared with published ones: they need the same weights, samples and protocol.
 package struct Comparability {
+    /// One reason why a number cannot be compared with a published one.
     package enum Obstacle: Hashable {
         case status(TestSetStatus)
         case weights(Provenance)
@@ -22,12 +23,12 @@ package struct Comparability {
     /// Whether some weights are under an official name, but have no known hash.
     package var hasUnverifiedWeights = false
 
-    /// By the id of the test set.
+    /// The number of samples behind the published results, by test set id.
     private static let publishedSamples = [
         "ucf-101": 2048, "msr-vtt": 2990, "i2v-bench": 2951, "vbench-i2v": 1118,
     ]
 
-    /// Those of the authors' code. Their paper gives another α.
+    /// The settings of the ConsistI2V authors' code. Their paper gives another α, so both values are accepted.
     private static let publishedSettings: [String: [String]] = [
         "steps": ["50"], "eta": ["0"], "text-guidance": ["7.5"], "image-guidance": ["1"],
         "guidance-rescale": ["0"],
@@ -44,13 +45,13 @@ package struct Comparability {
     /// Demo and random weights say nothing about the published model, not even roughly.
     package var hasStandInWeights: Bool { Provenance.warnings.contains { obstacles.contains(.weights($0)) } }
 
-    /// Of all values of a table.
+    /// Combines the obstacles of all values of a table.
     package init(all parts: [Comparability]) {
         obstacles = parts.flatMap(\.obstacles).uniqued()
         hasUnverifiedWeights = parts.contains(where: \.hasUnverifiedWeights)
     }
 
-    /// With a value in the ConsistI2V paper.
+    /// Checks whether a variant's value can be compared with one in the ConsistI2V paper.
     package init(withPaper variant: Variant, in metric: MetricInfo, _ report: Report) {
         let content = report.content
         add(weights: [variant.weights, metric.weights])
@@ -69,7 +70,8 @@ package struct Comparability {
         obstacles += Self.changedSettings(of: variant)
     }
 
-    /// With a total on one of VBench's leaderboards, where every model has its own weights and settings.
+    /// Checks whether a total can be compared with one of VBench's leaderboards, where every model has its own weights and
+    /// settings.
     ///
     /// - Parameter mode: nil for VBench-I2V.
     package init(withLeaderboard mode: VBenchDimension.Mode?, of variant: Variant, _ report: Report) {
@@ -140,7 +142,7 @@ package struct Comparability {
         }
     }
 
-    /// The size first, then what the user has chosen.
+    /// Returns the settings that differ from the published ones: the frame size first, then those that the user has chosen.
     package static func changedSettings(of variant: Variant) -> [Obstacle] {
         let settings = variant.settings ?? []
         var found: [Obstacle] = []
@@ -151,7 +153,8 @@ package struct Comparability {
             found.append(.setting(name: "frame size", found: size, published: publishedSize))
         }
 
-        // The row of a table says which components are off. The adapter for the authors' code is told where it is, and where to run.
+        // Components do not count, because the table row names them. The adapter's `checkout` and `device` only say where it
+        // runs.
         let known = sides + [VariantSetting.weights, "checkout", "device"] + variant.components.map(\.name)
         let chosenFirst =
             settings.filter { $0.origin != .standard } + settings.filter { $0.origin == .standard }

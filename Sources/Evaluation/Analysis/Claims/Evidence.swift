@@ -4,11 +4,11 @@ import Synchronization
 /// All tests behind the sentences, marks, charts and files of a report. They share one error rate, over metrics, contrasts and the
 /// test sets of a sweep.
 package final class Evidence: Sendable {
-    /// The kinds of test. Those that a report has divide its error rate by their weights.
+    /// The kinds of test. The kinds that occur in a report divide its error rate in proportion to their weights.
     package enum Part {
-        /// Those of single videos, and the `SampleScores` of distribution metrics.
+        /// The tests of per-video scores, and of the `SampleScores` of distribution metrics.
         case scores
-        /// Distribution metrics that have none.
+        /// The tests of distribution metrics that have no `SampleScores`.
         case distributions
         case categories
         /// The comparisons that a stopping rule waited for, and the other ones of such a run.
@@ -30,13 +30,13 @@ package final class Evidence: Sendable {
     }
 
     private let content: ReportContent
-    /// Without the disputes, which follow from these tests.
+    /// The means, with no value marked as disputed yet. Disputes follow from these tests.
     let aggregates: Aggregates
     private let variants: [Variant]
     private let positions: [String: Int]
     private let rows: VideoRows
     private let maxT: MaxTTest
-    /// Ids of the metrics in that test, in the order of its tables.
+    /// Ids of the metrics in `maxT`, in the order of its tables.
     private let tables: [String]
     private let awaited: Set<Question>
     private let search: ConfoundSearch
@@ -46,8 +46,8 @@ package final class Evidence: Sendable {
     private let samplesNeeded: Int
     private let answers = Mutex<[Question: Assessment?]>([:])
 
-    /// The same for the interval that can show a distribution metric to be equivalent. A false equivalence is another error than a
-    /// false difference, so this takes nothing from `shares`.
+    /// The part of the error rate for one interval that can show a distribution metric to be equivalent. A false equivalence is
+    /// another error than a false difference, so this takes nothing from `shares`.
     private let equivalenceShare: Double
 
     private static let leastShareOfScores = 0.7
@@ -134,6 +134,8 @@ package final class Evidence: Sendable {
         test(VariantContrast(variant, against: baseline), in: metric)
     }
 
+    /// Returns the corrected test of a contrast, after confounds have been checked. Results are cached.
+    ///
     /// - Parameter contrast: a pair, or one of ``Design/compoundContrasts``.
     /// - Returns: nil if its variants cannot be compared.
     func test(_ contrast: VariantContrast, in metric: MetricInfo) -> Assessment? {
@@ -161,7 +163,7 @@ package final class Evidence: Sendable {
         return answer
     }
 
-    /// The same with the interval and the p value before any correction, which take longer than the verdict.
+    /// Returns the test together with its uncorrected interval and p value, which take longer to compute than the verdict.
     func testWithInterval(_ contrast: VariantContrast, in metric: MetricInfo, _ bootstrap: ClusterBootstrap)
         -> Assessment?
     {
@@ -171,7 +173,8 @@ package final class Evidence: Sendable {
         return test.completed(by: columns(of: contrast, in: metric).assessment(method))
     }
 
-    /// Nearly every pair under the common protocol differs in resampling, so that counts only where it has cost the verdict.
+    /// Returns the confounds of a contrast. Nearly every pair under the common protocol differs in resampling, so resampling is
+    /// included only if it has cost the verdict.
     func confounds(of contrast: VariantContrast, in metric: MetricInfo) -> [Confound] {
         search.confounds(of: contrast, in: metric).filter { confound in
             confound.kind != .resampling
@@ -199,6 +202,7 @@ package final class Evidence: Sendable {
             && chosenVariants.allSatisfy(chosenVariants[0].sharesProtocol)
     }
 
+    /// Tests a contrast without checking confounds. The samples in `omitted` are excluded.
     private func measure(
         _ contrast: VariantContrast, in metric: MetricInfo, without omitted: Set<String> = []
     )
@@ -265,6 +269,7 @@ package final class Evidence: Sendable {
         return test
     }
 
+    /// Returns the part of the error rate for a test that is outside the joint test.
     private func share(of contrast: VariantContrast, in metric: MetricInfo) -> Double {
         guard content.isSequential(metric.id) else { return shares[.distributions, default: 1] }
         let questions = [contrast, contrast.reversed].map { Question(contrast: $0, metric: metric.id) }
@@ -279,7 +284,7 @@ package final class Evidence: Sendable {
         return method
     }
 
-    /// A sequential test takes its samples for independent ones.
+    /// Returns a shortfall if the sequence has related samples, because a sequential test assumes independent ones.
     private func relatedSamples(in sequence: SampleSequence?) -> Shortfall? {
         guard let order = sequence?.order, order.contains(where: { content.sampleGroups[$0] != nil }) else {
             return nil
@@ -300,11 +305,12 @@ package final class Evidence: Sendable {
     }
 }
 
-/// A row for each sample and seed of a report. The rows of a sample, or of a group of samples, are one cluster.
+/// Numbers the videos of a report for the joint test: one row for each sample and seed. The rows of a sample, or of a group of
+/// related samples, form one cluster.
 private struct VideoRows {
     private(set) var clusters: [Int] = []
     private var sampleOfRow: [Int] = []
-    /// By sample and seed.
+    /// The row index, by sample and seed.
     private var rows: [String: [UInt64?: Int]] = [:]
 
     init(_ columns: [[ReportContent.Score]], groups: [String: String]) {
@@ -324,7 +330,8 @@ private struct VideoRows {
         }
     }
 
-    /// A video without a seed, which came finished, stands for every seed of its sample.
+    /// Returns the value of each row, or NaN where it is missing. A finished video without a seed fills every seed of its
+    /// sample.
     func values(_ scores: [ReportContent.Score]) -> [Double] {
         var values = [Double](repeating: .nan, count: clusters.count)
         for score in scores {
@@ -363,7 +370,7 @@ extension ReportContent {
         return Shortfall(sets: [largest], samples: testSet.samples)?.reason == .smallSet
     }
 
-    /// nil for a metric of single videos.
+    /// Returns the value of a distribution metric that has the most videos, or nil for a per-video metric.
     package func largestSet(in metric: MetricInfo) -> SetValue? {
         setValues.filter { $0.metric == metric.id }.max { $0.videos < $1.videos }
     }

@@ -1,10 +1,12 @@
 import Foundation
 import Statistics
 
-/// What the comparisons of one metric have shown although some are undecided, and what would decide them.
+/// A summary of the undecided comparisons of one metric: how large the differences can be, and how many samples would decide
+/// them.
 package struct OpenQuestion {
     package let metric: MetricInfo
-    /// Unscaled. No comparison has a larger difference in either direction; nil if some have no interval.
+    /// The largest unscaled difference, in either direction, that the intervals allow. It is nil if a comparison has no
+    /// interval.
     package private(set) var bound: Double?
     /// The fewest samples behind an undecided comparison.
     package let samples: Int?
@@ -29,7 +31,8 @@ package struct OpenQuestion {
         }
     }
 
-    /// In the units of the tables. Rounding down would rule out more than the interval does.
+    /// The bound in the units of the tables. It is rounded up, because rounding down would rule out more than the interval
+    /// does.
     package var boundText: String? {
         guard let bound, bound > 0 else { return nil }
         let shown = bound * metric.scale
@@ -83,7 +86,7 @@ extension Assessment {
 }
 
 extension Double {
-    /// For a positive number.
+    /// The number rounded up to two significant digits. It must be positive.
     fileprivate var roundedUpToTwoDigits: Double {
         let step = pow(10, log10(self).rounded(.down) - 1)
         return (self / step).rounded(.up) * step

@@ -1,6 +1,7 @@
 import Statistics
 
-/// Two columns of scores. It finds how they were not computed alike, and measures their difference before any correction.
+/// The scores of a model and of a baseline in one metric. This type finds the ways in which they were computed differently, and
+/// measures their difference before any correction.
 ///
 /// The result depends on the two columns alone: not on other models, on which is named first, or on what a report calls the samples.
 package struct ColumnPair {
@@ -47,7 +48,7 @@ package struct ColumnPair {
             + Confound.all(in: cases, sharedSamples: Set(allConditions.map(\.sample)).count)
     }
 
-    /// nil for a distribution metric, whose value needs all samples.
+    /// Returns the pair without some samples, or nil for a distribution metric, whose value needs all samples.
     func without(_ samples: Set<String>) -> ColumnPair? {
         guard model.set == nil else { return nil }
         var rest = model
@@ -58,7 +59,8 @@ package struct ColumnPair {
     /// The sequence that the test follows; nil for a test with a fixed number of samples.
     var sequence: SampleSequence? { isSequenceOfBaseline ? baseline.sequence : model.sequence }
 
-    /// A sequential test ends where its run did, which took the margin from one of the two models. So it is made in that direction.
+    /// Whether the sequential test follows the baseline's sequence. The test has to stop where its run did, and the run took
+    /// the margin from one of the two models, so the test is made in the same direction.
     private var isSequenceOfBaseline: Bool {
         guard let theirs = baseline.sequence else { return false }
         guard let sequence = model.sequence else { return true }
@@ -73,7 +75,8 @@ package struct ColumnPair {
     ///
     /// - Returns: nil if nothing can be paired.
     func assessment(_ method: Assessment.Method) -> Assessment? {
-        // Too small a test set has no sequential test of a distribution, and the usual one says so.
+        // A distribution metric of too small a test set gets the fixed-size test instead, which reports that the set is too
+        // small.
         let isTestable = model.set == nil || sequence?.order.count ?? 0 >= Shortfall.fewestSamplesOfSets
         if let sequence, isTestable {
             guard isSequenceOfBaseline else {
@@ -137,7 +140,7 @@ extension Variant {
 /// A setting of the test set in which two runs differ.
 package struct ProtocolChange {
     var name: String
-    /// nil if the run does not have the setting.
+    /// The value in the model's run, or nil if that run does not have the setting.
     var value: String?
     var baselineValue: String?
 
@@ -157,14 +160,14 @@ package struct ProtocolChange {
     }
 }
 
-/// The scores of two models that belong together.
+/// The scores of two models, paired by sample and seed.
 package struct PairedScores {
-    /// Of one source sample: the variant's value and the baseline's, for each pair.
+    /// The pairs of one sample, each with the variant's value and the baseline's.
     package struct Cluster {
         package var sample = ""
         package var category: String
         var pairs: [(value: Double, baseline: Double)]
-        /// nil for a sample that is independent of all others.
+        /// The group of related samples, or nil if the sample is independent of all others.
         var group: String?
 
         package var differences: [Double] { pairs.map { $0.value - $0.baseline } }
@@ -178,7 +181,8 @@ package struct PairedScores {
     }
 
     private(set) var matches: [Match<ReportContent.Score>] = []
-    /// By sample. Random draws depend on the order, so it is that of the names in the scores' own runs.
+    /// One cluster for each sample. Random draws depend on the order, so they are sorted by the samples' names in their own
+    /// runs.
     package private(set) var clusters: [Cluster] = []
 
     package init(

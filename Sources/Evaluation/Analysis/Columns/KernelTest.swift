@@ -1,6 +1,6 @@
 import Statistics
 
-/// The test behind the verdict of a distribution metric: of the difference in the mean of two models' `SampleScores`.
+/// The test that gives a distribution metric its verdict. It compares the means of two models' `SampleScores`.
 ///
 /// A video resembles its own reference video. In a small set, that lowers FVD, FID, KVD and KID, and more so for a model that
 /// stays closer to its input image. The distances that are tested have the same expected value at every N.
@@ -9,7 +9,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
     package var difference: Double
     package var interval: Interval
     package var baseline: Double
-    /// Two-sided.
+    /// The two-sided p value.
     package var pValue: Double
     package var samples: Int
     package var statistic: SampleScores.Statistic? = .kernelDistance
@@ -18,7 +18,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
         case difference, interval, baseline, pValue, samples, statistic
     }
 
-    /// By a permutation test of the groups of samples; nil unless both models have scores.
+    /// Runs a permutation test on the groups of samples. Returns nil unless both models have scores.
     init?(_ model: SampleScores?, against other: SampleScores?, _ method: Assessment.Method) {
         guard let model, let other else { return nil }
         var method = method
@@ -35,7 +35,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
         statistic = model.statistic
     }
 
-    /// From the joint test of a report, whose interval and p value are corrected.
+    /// Takes the result from the joint test of a report, whose interval and p value are corrected.
     init?(_ outcome: MaxTTest.Outcome, of statistic: SampleScores.Statistic, samples: Int, share: Double) {
         guard let interval = outcome.interval else { return nil }
         difference = outcome.mean - outcome.baselineMean
@@ -46,8 +46,8 @@ package struct KernelTest: Sendable, Codable, Equatable {
         self.statistic = statistic
     }
 
-    /// By a jackknife of the kernel distance that is stored with a value. It serves where there are no scores, as after the features
-    /// were pruned.
+    /// Runs a jackknife on the kernel distance that is stored with a value. This is the fallback if there are no scores, for
+    /// example after the features were pruned.
     init?(_ model: BlockValues?, against other: BlockValues?, samples: Int, level: Double) {
         guard let model, let other, let jackknife = PairedJackknife([(model, other)]) else { return nil }
         difference = jackknife.difference
@@ -59,7 +59,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
 
     var isSignificant: Bool { pValue < Comparison.level }
 
-    /// Such as `the energy distance`.
+    /// The name of the tested statistic, such as `the energy distance`.
     package var name: String {
         switch statistic {
         case .energyDistance: "the energy distance"
@@ -82,7 +82,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
     /// The interval with the sign that makes losses positive.
     private var loss: Interval { statistic == .logInceptionScore ? interval.negated : interval }
 
-    /// A difference of logarithms is relative already.
+    /// Converts a relative margin into the units of the statistic. A difference of logarithms is relative already.
     private func margin(_ share: Double) -> Double {
         statistic == .logInceptionScore ? share : share * max(0, baseline)
     }
@@ -96,7 +96,7 @@ package struct KernelTest: Sendable, Codable, Equatable {
 }
 
 extension SampleScores {
-    /// In the form of the scores of single videos. They have no seed, so each stands for all seeds of its sample.
+    /// The values as scores of single videos. They have no seed, so each is paired with all seeds of its sample.
     var scores: [ReportContent.Score] {
         values.keys.sorted().map { sample in
             ReportContent.Score(

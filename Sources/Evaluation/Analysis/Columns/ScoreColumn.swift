@@ -3,19 +3,19 @@ import Statistics
 /// The values of one model in one metric, with all that decides how they may be tested.
 struct ScoreColumn {
     @Boxed var metric: MetricInfo
-    /// Those with a value; none for a distribution metric.
+    /// The scores that have a value. The list is empty for a distribution metric.
     var scores: [ReportContent.Score]
     @Boxed var set: ReportContent.SetValue?
     /// Number of samples in the test set.
     var samples: Int
-    /// nil if the number of samples was fixed in advance.
+    /// The order of the samples in a run that stops early, or nil if the number of samples was fixed in advance.
     var sequence: SampleSequence?
-    /// As in ``ReportContent/sampleGroups``.
+    /// The group of each related sample; see ``ReportContent/sampleGroups``.
     var groups: [String: String] = [:]
     /// The files of the model. They tell the format of the videos if there are no `scores`.
     var videos: [ReportContent.StoredVideo] = []
 
-    /// Equal for two columns that were scored in the same way.
+    /// A value that is equal for two columns that were scored in the same way.
     var allConditions: some Hashable {
         struct Entry: Hashable {
             var sample: String?
@@ -30,7 +30,7 @@ struct ScoreColumn {
 }
 
 extension ScoreColumn {
-    /// - Parameter metric: as the content has it.
+    /// Collects the column of one variant from a report's content. `metric` must be one of that content's metrics.
     init(_ variantID: String, _ metric: MetricInfo, in content: ReportContent, scores: [ReportContent.Score])
     {
         self.init(variantID, metric, in: content, scores: scores, set: content.set(variantID, metric.id))
@@ -50,7 +50,7 @@ extension ScoreColumn {
 }
 
 extension ReportContent {
-    /// Names a column.
+    /// Identifies the scores of one variant in one metric.
     package struct Column: Sendable, Hashable {
         var variantID: String
         var metric: String
@@ -61,7 +61,8 @@ extension ReportContent {
         }
     }
 
-    /// Content that was read from a file has only the rule of the whole run.
+    /// Returns the order in which a column's samples were taken, or nil if it did not stop early. Content that was read from a
+    /// file has only the rule of the whole run, so the order is derived from that.
     func sequence(of variantID: String, _ metric: String) -> SampleSequence? {
         guard sequences.isEmpty, let stopping else {
             return sequences[Column(variantID: variantID, metric: metric)]
@@ -75,7 +76,7 @@ extension ReportContent {
         sequences.isEmpty ? stopping != nil : sequences.keys.contains { $0.metric == metric }
     }
 
-    /// A value of this content that knows which reference it was computed against.
+    /// Returns the value with this content's reference hash among its conditions, if it was computed against references.
     func withReference(_ value: SetValue) -> SetValue {
         guard value.referenceVideos != nil || value.referenceVectors != nil else { return value }
         var value = value

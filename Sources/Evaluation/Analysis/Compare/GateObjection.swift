@@ -7,7 +7,7 @@ package struct GateObjection: Sendable, Encodable {
 
     /// The id of a defect, or `lessMotion`.
     package var kind: String
-    /// What the videos have.
+    /// The problem in a few words, such as `blank frames`.
     var title: String
     /// Titles of the models.
     package var variant: String
@@ -17,13 +17,14 @@ package struct GateObjection: Sendable, Encodable {
 
     private enum CodingKeys: String, CodingKey { case kind, variant, baseline, text, isAllowed }
 
-    /// The share of the baseline's motion below which a significant loss counts, and below which any loss does.
+    /// A loss of motion counts below `lowMotion` of the baseline's motion if it is significant, and always below
+    /// `veryLowMotion`.
     private static let lowMotion = 0.75
     private static let veryLowMotion = 0.5
-    /// In 8-bit pixel values. Less is the noise of a video codec.
+    /// The least motion that the baseline must have, in 8-bit pixel values. Less is the noise of a video codec.
     private static let leastMotion = 0.25
 
-    /// Mean changes of 8-bit pixel values from frame to frame.
+    /// The mean change of 8-bit pixel values from frame to frame, in the model (`own`) and in the baseline (`theirs`).
     private struct MotionLoss {
         var own: Double
         var theirs: Double
@@ -51,7 +52,7 @@ package struct GateObjection: Sendable, Encodable {
         }
     }
 
-    /// - Returns: nil if none of the model's videos was inspected.
+    /// Returns the objections to the model of a pair, or nil if none of its videos was inspected.
     static func all(of pair: RunComparison.Pair, in comparison: RunComparison) -> [GateObjection]? {
         let reports = [comparison.run, comparison.baselineRun]
         let ids = zip(reports, [pair.variantID, pair.baseline]).map {

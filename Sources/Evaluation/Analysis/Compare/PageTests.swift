@@ -2,7 +2,8 @@ import Files
 import Records
 import Statistics
 
-/// The tests that a report makes of one pair of models, or would make if it had just these two.
+/// Gives `compare` the same tests that a report makes of one pair of models. If no report tests the pair, it builds the
+/// evidence for a report of just these two.
 struct PageTests: Sendable {
     /// One of the two models.
     struct Side: Sendable {
@@ -14,7 +15,7 @@ struct PageTests: Sendable {
     private let sharedReport: Report?
     private let ofPair: Deferred<Evidence>
 
-    /// The models of two runs often have the same id.
+    /// The ids of the two models in that evidence. Their own ids cannot serve, because two runs often use the same id.
     private static let roles = VariantContrast("model", against: "baseline")
 
     /// - Parameters:
@@ -44,7 +45,7 @@ struct PageTests: Sendable {
         }
     }
 
-    /// The tests of a metric, and what they call the two models.
+    /// Returns the evidence that tests a metric, and the ids that the two models have in it.
     private func evidence(for metric: MetricInfo) -> (tests: Evidence, pair: VariantContrast) {
         // A report does not test its controls and real clips.
         if let shared = sharedReport?.ranking?.evidence, shared.test(ids, in: metric) != nil {

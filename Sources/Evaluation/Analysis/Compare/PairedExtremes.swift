@@ -1,16 +1,16 @@
 import Statistics
 
-/// The samples behind a mean difference.
+/// The samples that differ most between two models, and the number of ties. They show what is behind a mean difference.
 package struct PairedExtremes: Sendable, Equatable {
     package struct Difference: Sendable, Equatable, Encodable {
         package var sample: String
-        /// Unscaled, and averaged over the sample's seeds.
+        /// The unscaled difference, averaged over the sample's seeds.
         package var difference: Double
 
         private enum CodingKeys: String, CodingKey { case sample, difference }
     }
 
-    /// In either direction, the largest first. No tie is among them.
+    /// The largest differences in either direction, the largest first. Ties are excluded.
     package let largest: [Difference]
     /// The number of samples with equal scores.
     package let ties: Int
@@ -18,7 +18,7 @@ package struct PairedExtremes: Sendable, Equatable {
 
     private static let listed = 5
 
-    /// nil without pairs.
+    /// Returns nil if there are no pairs.
     init?(_ clusters: [PairedScores.Cluster]) {
         guard !clusters.isEmpty else { return nil }
         let all = clusters.map {

@@ -1,7 +1,8 @@
 import Statistics
 
+/// The sentences in which `compare --fail-if-worse` reports the outcome of the gate.
 extension RegressionGate {
-    /// `Failed: significantly worse in PSNR.`
+    /// The outcome in words, such as `Failed: significantly worse in PSNR.`
     package var conclusion: String {
         func names(_ outcome: Outcome) -> String {
             Phrase.names(checks.filter { $0.outcome == outcome }.map(\.metric).uniqued())
@@ -31,7 +32,8 @@ extension RegressionGate {
         }
     }
 
-    /// What is wrong with the videos, why checks are undecided, what was not compared, and how the tests are corrected.
+    /// Sentences that say what is wrong with the videos, why checks are undecided, what was skipped, and how tests are
+    /// corrected.
     package var remarks: [String] {
         let flaws = defects.map {
             $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind) accepts that.")

@@ -3,9 +3,10 @@ import Statistics
 
 /// Decides whether a model may replace its baseline: in every metric, it has to be shown no worse than the margin.
 ///
-/// A check fails if the verdict of a report is “worse”. Passing needs every check, and so no correction.
+/// A check fails if the verdict of a report is “worse”. The gate passes only if every check passes, so passing needs no
+/// correction for multiple tests.
 package struct RegressionGate: Sendable {
-    /// From best to worst.
+    /// The cases are ordered from best to worst.
     package enum Outcome: String, Sendable, Encodable, CaseIterable {
         /// The interval of the difference ends within the margin on its worse side.
         case passed
@@ -18,10 +19,10 @@ package struct RegressionGate: Sendable {
     package struct Check: Sendable {
         package let metric: MetricInfo
         package let pair: RunComparison.Pair
-        /// nil if the metric could not be compared.
+        /// The corrected test, or nil if the metric could not be compared.
         package fileprivate(set) var assessment: Assessment?
         package fileprivate(set) var outcome = Outcome.undecided
-        /// As in `PairedFinding`.
+        /// The tests before any correction; see `PairedFinding.uncorrected`.
         fileprivate var uncorrected: [Assessment] = []
         /// Why it is undecided.
         package fileprivate(set) var reason: String?
@@ -32,7 +33,7 @@ package struct RegressionGate: Sendable {
         /// Why no result of the test counts.
         fileprivate var obstacle: String?
         fileprivate var missingVideos = 0
-        /// Says so if the videos that have a score may not stand for the model.
+        /// A message if over a tenth of the videos failed, so that the scored ones may not represent the model.
         fileprivate var manyFailures: String?
         /// The titles of the model's defects that are not allowed. The metric may reward them.
         fileprivate var defects: [String] = []
@@ -102,7 +103,8 @@ package struct RegressionGate: Sendable {
     /// The number of tests that failing is corrected over.
     package var tests: Int { checks.compactMap(\.assessment?.tests).max() ?? 1 }
 
-    /// A metric that every video skips, for example for lack of prompts, was never a requirement.
+    /// Returns a filter for the metrics that a report has values or failures for, or lacks the means to compute. A metric that
+    /// every video skips, for example for lack of prompts, is no requirement.
     private static func isMeasured(in report: Report) -> (MetricInfo) -> Bool {
         { metric in
             report.aggregates.all.contains { $0.metric == metric.id } || metric.unavailable != nil
@@ -160,7 +162,7 @@ extension RegressionGate.Check {
         manyFailures = Self.manyFailures(of: model, in: metric, comparison.run)
     }
 
-    /// nil if at most a tenth of a model's videos have failed. It does not help that the baseline has failed on the same ones.
+    /// Returns a message if over a tenth of a model's videos have failed, even if the baseline has failed on the same ones.
     private static func manyFailures(of variant: Variant?, in metric: MetricInfo, _ report: Report) -> String?
     {
         let scores = report.content.scores.filter {
@@ -171,6 +173,7 @@ extension RegressionGate.Check {
         return 10 * failed > tried ? "\(failed) of \(tried) videos failed in both models" : nil
     }
 
+    /// Sets the outcome and, if it stays undecided, the reason and the number of samples needed.
     fileprivate mutating func decide() {
         reason = obstacle
         guard let assessment, let plain = uncorrected.first, obstacle == nil else { return }
@@ -207,8 +210,8 @@ extension RegressionGate.Check {
         }
     }
 
-    /// The videos that the pairs leave out, although they could be the model's worst: those that it lacks, and those that failed
-    /// on one side. Seeds that it was not run with do not count.
+    /// Counts the videos that could not be paired, although they could be the model's worst: those that it lacks, and those
+    /// that failed on one side only. Seeds that the model was not run with do not count.
     ///
     /// - Parameter samples: how many the test has used.
     private static func missingVideos(

@@ -9,7 +9,7 @@ package struct RunChange: Sendable, Hashable, Encodable {
     package var kind: Kind
     /// Such as `steps 25 → 50`.
     package var text: String
-    /// Whether all that the earlier run had is still there.
+    /// Whether the change only adds something, and keeps everything that the earlier run had.
     package var isAddition: Bool
 
     private enum CodingKeys: String, CodingKey { case kind, text, isAddition }

@@ -2,6 +2,7 @@ import Statistics
 
 /// Compares two runs of one test set video by video, on the same samples and seeds.
 package final class RunComparison: Sendable {
+    /// The titles of a model in the first run and of its baseline in the second.
     package struct Pair: Sendable, Equatable {
         package var variantID: String
         package var baseline: String
@@ -11,7 +12,7 @@ package final class RunComparison: Sendable {
         }
     }
 
-    /// Rows that are not compared because they were not taken under one protocol.
+    /// Two variants that are not compared because they share no protocol.
     package struct Apart: Sendable, Codable, Equatable {
         package var variantID: String
         package var baseline: String
@@ -20,6 +21,7 @@ package final class RunComparison: Sendable {
         private enum CodingKeys: String, CodingKey { case variantID = "variant", baseline, reason }
     }
 
+    /// A metric that could not be compared, with the reason.
     package struct Gap: Sendable, Codable, Equatable {
         package var metric: String
         package var reason: String
@@ -30,13 +32,13 @@ package final class RunComparison: Sendable {
     package let run: Report
     package let baselineRun: Report
     package let pairs: [Pair]
-    /// By pair and metric: over all videos first, then by category in the test set's order.
+    /// The differences, sorted by pair and metric. All videos come first, then the categories in the test set's order.
     package let findings: [PairedFinding]
     package let totals: [VBenchTotals.Difference]
     package let gaps: [Gap]
     /// Pairs of rows that belong together by name and are not compared.
     package let apart: [Apart]
-    /// What a reader must know before trusting a difference: other settings, versions, files.
+    /// Sentences about what else differs between the runs, such as protocol settings and program versions.
     package let notices: [String]
     package let margins: Margins
     /// Titles of the baseline's models that the first run lacks, and the other way round. Empty if the pairs were named.
@@ -45,9 +47,10 @@ package final class RunComparison: Sendable {
     package let allowed: Allowances
     /// Says which verdicts are withheld, why, and what would give them.
     package let doubts: [String]
-    /// By pair and metric, also where they were not tested.
+    /// One entry for each pair and metric, including those that were not tested.
     package let columns: [PairedColumns]
 
+    /// The conditions under which one pair of models was scored in one metric.
     package struct PairedColumns: Sendable {
         var pair: Pair
         var metric: MetricInfo
@@ -56,7 +59,7 @@ package final class RunComparison: Sendable {
     }
 
     /// - Parameters:
-    ///   - named: none for all rows with one title in both runs, or the only row of each.
+    ///   - named: the pairs to compare. If it is empty, variants are paired by title, or each run must have a single variant.
     ///   - margins: nil for those of the first run.
     ///   - allowed: the differences in spite of which a metric is tested, and the gate may pass; nil for those of the first run.
     ///   - shared: the ranked report of both sides, if they are one run.
@@ -177,7 +180,7 @@ package final class RunComparison: Sendable {
             }
     }
 
-    /// Over all videos.
+    /// Returns the difference over all videos.
     package func finding(of pair: Pair, in metric: MetricInfo) -> PairedFinding? {
         findings.first {
             $0.metric == metric.id && $0.category == nil && $0.variantID == pair.variantID
@@ -284,18 +287,18 @@ package struct PairedFinding: Sendable, Equatable {
     /// Titles of the two rows.
     package var variantID: String
     package var baseline: String
-    /// nil for all videos.
+    /// The category, or nil for all videos.
     package var category: String?
     /// Tables print the values multiplied by this.
     package var scale: Double
     /// Effect size over single videos; nil for distribution metrics.
     package var effect: EffectSize?
-    /// Over all videos, that of a report. The categories of a metric are corrected among themselves.
+    /// The test. Over all videos it is corrected as in a report, and the categories of a metric are corrected among themselves.
     package var assessment: Assessment
-    /// The difference before any correction, which the gate passes on: over all samples, and without those that a confound touches.
+    /// The uncorrected tests that the gate needs for a pass: over all samples, and without the samples that a confound touches.
     var uncorrected: [Assessment] = []
     var confounds: [Confound] = []
-    /// Only over all videos, and not for distribution metrics.
+    /// The samples that differ most. It is nil for a category and for distribution metrics.
     package var extremes: PairedExtremes?
 
     /// Number of pairs of videos, or of blocks for distribution metrics.
@@ -327,6 +330,7 @@ extension PairedFinding: Encodable {
     }
 }
 
+/// Computes the findings and doubts for one model and its baseline.
 private struct PairedWork {
     let run: Report
     let variant: Variant
@@ -336,7 +340,7 @@ private struct PairedWork {
 
     var pair: RunComparison.Pair { .init(variantID: variant.title, baseline: baseline.title) }
 
-    /// nil unless both runs have the metric.
+    /// Returns the scores of both sides, or nil unless both runs have the metric.
     func columns(in metric: String) -> ColumnPair? {
         func column(_ run: Report, _ variant: Variant) -> ScoreColumn? {
             run.content.metrics.first { $0.id == metric }.map {
@@ -347,7 +351,8 @@ private struct PairedWork {
         return ColumnPair(model, other, margins: margins)
     }
 
-    /// Over all videos, then by category; none without a pair. A sequential test has no categories.
+    /// Returns the finding over all videos, then one for each category. A sequential test has no categories. The list is empty
+    /// if no videos can be paired.
     func findings(_ columns: ColumnPair, _ tests: PageTests, allowed: Allowances) -> [PairedFinding] {
         let metric = columns.model.metric
         func finding(_ assessment: Assessment, _ category: String?, _ clusters: [PairedScores.Cluster])

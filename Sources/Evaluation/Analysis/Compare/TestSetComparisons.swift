@@ -1,17 +1,18 @@
 /// The comparison of two runs, or of two sweeps test set by test set, with one outcome for all.
 package struct TestSetComparisons: Sendable {
+    /// The comparison of one test set.
     package struct Part: Sendable {
-        /// nil if two single runs are compared.
+        /// The name of the test set, or nil if two single runs are compared.
         package var testSet: String?
         package var comparison: RunComparison
-        /// nil if no gate was asked for, or if the test set has none of its metrics.
+        /// The gate, or nil if none was requested or if the test set has none of its metrics.
         package var gate: RegressionGate?
         /// Says that one of the two test sets is not current.
         package var caution: String?
         /// How the first run's plan differs from the baseline's.
         package var changes: [RunChange] = []
 
-        /// What is printed before the numbers.
+        /// The lines that are printed before the numbers.
         package var introduction: [String] {
             var lines: [String] = []
             if let caution, gate == nil { lines.append(caution.withCapital + ".") }
@@ -44,7 +45,7 @@ package struct TestSetComparisons: Sendable {
         package var text: String { "\(testSet): \(reason)" }
     }
 
-    /// Never empty.
+    /// The compared test sets. There is at least one.
     package let parts: [Part]
     package let gaps: [Gap]
 
@@ -99,7 +100,7 @@ extension TestSetComparisons {
         parts.flatMap { part in values(part).map { Entry(value: $0, testSet: part.testSet) } }
     }
 
-    /// `compare.json`. Its lists have the entries of all test sets; `run` and `baseline_run` are those of the last test set.
+    /// Returns the text of `compare.json`. Its lists cover all test sets; `run` and `baseline_run` describe the last test set.
     package func json() throws -> String {
         func facts(_ report: Report) -> JSONObject {
             let content = report.content

@@ -1,6 +1,6 @@
-/// The differences and defects in spite of which the user wants verdicts.
+/// The value of `--allow`: the differences and defects in spite of which the user wants verdicts.
 package struct Allowances: Sendable, Hashable {
-    /// In the order of ``known``.
+    /// The allowed names, in the order of ``known``.
     private var names: [String] = []
 
     package static let known = names(with: ConditionDifference.Kind.knownDefects)
@@ -12,7 +12,7 @@ package struct Allowances: Sendable, Hashable {
 
     package init() {}
 
-    /// nil if a name is neither that of a difference or defect, nor `all`.
+    /// Returns nil if a name is neither `all` nor that of a difference or defect.
     package init?(
         _ names: [String], defects: [ConditionDifference.Kind] = ConditionDifference.Kind.knownDefects
     ) {
@@ -21,7 +21,7 @@ package struct Allowances: Sendable, Hashable {
         self.names = names.contains("all") ? known : known.filter(names.contains)
     }
 
-    /// As `--allow` takes them.
+    /// The names in the form that `--allow` accepts.
     package var text: String { names.joined(separator: ",") }
 
     package func contains(_ kind: ConditionDifference.Kind) -> Bool { contains(name: kind.rawValue) }

@@ -10,10 +10,10 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         /// `--protocol common` has read the videos in different steps, or has scaled them differently.
         case resampling
 
-        /// Its values are the extents of the defect.
+        /// A defect of the videos. The two values of the difference are its extents.
         indirect case defect(any Defect)
 
-        /// Those that scores record, in the order of result files.
+        /// The kinds that are recorded with each score, in the order of result files.
         package static let recorded: [Kind] = [
             .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .length, .size,
             .rate,
@@ -80,7 +80,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
     }
 
     package var kind: Kind
-    /// Of the first video that differs.
+    /// The model's value and the baseline's, taken from the first video that differs.
     package var value: String
     package var baselineValue: String
     /// How many pairs of videos differ; nil if the difference is one of the whole columns.
@@ -97,7 +97,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         ConditionDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
     }
 
-    /// Those in `value`: a size has two.
+    /// The numbers in `value`. A frame size has two.
     var numbers: [Double] { Self.numbers(in: value) }
 
     static func numbers(in text: String) -> [Double] {
@@ -134,7 +134,8 @@ extension ConditionDifference.Kind: Hashable, Comparable, Codable {
     package func encode(to encoder: any Encoder) throws { try rawValue.encode(to: encoder) }
 }
 
-/// The values of a difference in compression: those of `PixelStorage`, or `CRF 23` if the rate factor is known.
+/// Describes and compares the compression of videos. A value is a `PixelStorage`, or text such as `CRF 23` if the rate factor
+/// is known.
 package enum PixelEncoding {
     /// H.264 files whose constant rate factors are at least so far apart count as differently compressed.
     private static let notableGap = 10.0
@@ -147,7 +148,7 @@ package enum PixelEncoding {
         return storage(of: text) != storage(of: other)
     }
 
-    /// Higher for a file that keeps less of its pixels.
+    /// Returns a number that is higher the more a file's encoding loses of its pixels.
     static func loss(_ text: String) -> Double {
         switch storage(of: text) {
         case .lossless: -1

@@ -11,11 +11,11 @@ package struct Confound: Sendable, Hashable {
     /// The variant with the defect, the smaller frames, the higher rate, the shorter videos or the stronger compression; nil if the
     /// difference has no such direction.
     package var suspect: Side?
-    /// Empty if it touches all.
+    /// The samples that the confound touches. An empty set means all samples.
     var samples: Set<String> = []
     /// The number of samples that both variants have.
     var sharedSamples = 0
-    /// For a defect: by how much its extent in one video exceeds the rival's at most.
+    /// The largest amount by which a defect's extent in one video exceeds that in the rival's video.
     private(set) var largestExcess = 0.0
 
     package var kind: ConditionDifference.Kind { difference.kind }
@@ -35,7 +35,7 @@ package struct Confound: Sendable, Hashable {
         return other
     }
 
-    /// One of the whole columns.
+    /// Creates a confound that touches all samples.
     init(_ difference: ConditionDifference) {
         self.difference = difference
         suspect = difference.suspect
@@ -49,7 +49,7 @@ extension Confound {
         var difference: ConditionDifference
     }
 
-    /// One for each kind of difference, unless both variants have the defect about equally often.
+    /// Returns one confound for each kind of difference, except for defects that both variants have about equally often.
     static func all(in cases: [Case], sharedSamples: Int) -> [Confound] {
         let byKind = Dictionary(grouping: cases, by: \.difference.kind)
         return byKind.keys.sorted().compactMap { kind in
@@ -83,7 +83,7 @@ extension Confound {
         self.sharedSamples = sharedSamples
     }
 
-    /// The part of it within some samples, such as a category; nil if it touches none of them.
+    /// Returns the confound restricted to some samples, such as a category, or nil if it touches none of them.
     func limited(to chosen: Set<String>) -> Confound? {
         guard !samples.isEmpty else { return self }
         var part = self
@@ -115,9 +115,9 @@ struct ConfoundedPair: Sendable {
     var variant: String
     var baseline: String
     var confounds: [Confound]
-    /// The kinds of those that have cost the verdict.
+    /// The kinds of the confounds that have cost the verdict.
     var withholding: Set<ConditionDifference.Kind>
-    /// Set if the samples are too few for a verdict anyway.
+    /// The lack of samples, if they are too few for a verdict even without the confounds.
     var shortage: Shortfall?
 
     /// - Parameter test: nil if the two have none, as against different reference clips.

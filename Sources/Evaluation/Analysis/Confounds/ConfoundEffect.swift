@@ -1,5 +1,7 @@
+/// The rules for how a difference in format or scoring, such as another frame rate, changes each kind of metric.
 extension ConditionDifference {
-    /// What a difference does to the score of the `Confound.suspect`.
+    /// The effect of a difference on the score of the `Confound.suspect`. `flatters` improves that score, and `handicaps`
+    /// worsens it.
     package enum Effect: Sendable {
         case none
         /// It moves the score by less than the metric's automatic margin, so it explains no equivalence.
@@ -14,7 +16,8 @@ extension ConditionDifference {
         static let slightBound = 2.5
     }
 
-    /// The table follows measurements on real clips; see "Defects" in `Benchmarks/Performance/Calibration/README.md`.
+    /// Returns the effect of this difference on a metric. The rules follow measurements on real clips; see "Defects" in
+    /// `Benchmarks/Performance/Calibration/README.md`.
     ///
     /// A loss of quality is no confound: smaller frames do show less detail, and frozen ones do move less.
     func effect(on metric: MetricInfo) -> Effect {
@@ -70,19 +73,19 @@ extension ConditionDifference {
     }
 }
 
-/// What a metric reads of a video, as far as that decides which confounds change it.
+/// The property of a video that a metric measures. It decides which confounds can change the metric.
 package enum MetricReading {
     /// Differences between the pixels of neighbouring frames, as in flickering and motion smoothness.
     case pixelChange
     /// The similarity of a frame's features to those of earlier frames.
     case consistency
-    /// Their similarity to those of the input image.
+    /// The similarity of a frame's features to those of the input image.
     case inputImage
     /// Optical flow.
     case motion
-    /// The pixels beside those of the reference video.
+    /// The pixels, compared with those of the reference video.
     case referencePixels
-    /// What the frames show, as in CLIPSIM.
+    /// The content of the frames, as in CLIPSIM.
     case content
     /// The distribution of features of clips, as in FVD, or of single frames, as in FID.
     case clipDistribution, frameDistribution

@@ -6,13 +6,13 @@ final class ConfoundSearch: Sendable {
     private let aggregates: Aggregates
     private let intentions: Intentions
 
-    /// By metric and variant: the first variant that was scored in the same way. Most reports have only one way, and then no videos
-    /// have to be paired.
+    /// Maps a metric id and a variant id to the first variant that was scored in the same way. In most reports all variants are
+    /// scored alike, and then no videos have to be paired.
     private let representatives = Mutex<[String: [String: String]]>([:])
     private let ofScoring = Mutex<[[String]: [Confound]]>([:])
     private let ofDefects = Mutex<[[String]: [Confound]]>([:])
 
-    /// Among more variants, each is paired only with some.
+    /// With more variants than this, each is checked only against the best one and one variant of each of the largest groups.
     private static let mostPairedVariants = 45
     private static let partnersAmongMany = 8
 
@@ -22,7 +22,7 @@ final class ConfoundSearch: Sendable {
         intentions = Intentions(content.variants, design)
     }
 
-    /// Those that can change the metric, without the differences that the user has asked for.
+    /// Returns the confounds that can change the metric, without the differences that the user has asked for.
     func confounds(of contrast: VariantContrast, in metric: MetricInfo) -> [Confound] {
         zip(contrast.variants, contrast.baselines).flatMap { confounds(between: $0, $1, in: metric) }
     }
@@ -95,7 +95,8 @@ final class ConfoundSearch: Sendable {
 }
 
 extension Mutex {
-    /// The lock is not held while computing, so the computation may ask for other entries.
+    /// Returns the cached entry, or computes and stores it. The lock is not held meanwhile, so `compute` may ask for other
+    /// entries.
     fileprivate func remembered<Key: Hashable & Sendable, Entry: Sendable>(_ key: Key, compute: () -> Entry)
         -> Entry
     where Value == [Key: Entry] {
@@ -118,7 +119,9 @@ struct Intentions: Sendable {
 
     func variant(_ id: String) -> Variant? { variantsByID[id] }
 
-    /// - Parameter inOneRun: whether one command has made both. Only that sweeps a setting.
+    /// Returns whether the user has asked for a difference, for example by sweeping the number of frames.
+    ///
+    /// - Parameter inOneRun: whether one command has made both variants. Only then can a setting have been swept.
     func intend(
         _ difference: ConditionDifference, between variant: Variant, _ baseline: Variant, inOneRun: Bool
     )
@@ -146,7 +149,8 @@ struct Intentions: Sendable {
         ConditionDifference.numbers(in: setting.value).contains(where: difference.numbers.contains)
     }
 
-    /// The factors in which two variants differ. Another checkpoint is another model, and a guess from names is not the user's word.
+    /// Returns the settings that were swept between two variants. Weights do not count, because another checkpoint is another
+    /// model. Settings that were guessed from names do not count either.
     private func sweptSettings(_ variant: Variant, _ baseline: Variant) -> [Match<VariantSetting>] {
         let factors = design.factors.filter { $0.kind == .setting || $0.kind == .component }
         return factors.compactMap { factor in

@@ -1,8 +1,9 @@
+/// Turns doubts into the warnings that the terminal and the pages show.
 extension Doubt {
     /// A doubt with the names that a sentence gives it.
     package struct Entry: Sendable {
         package var doubt: Doubt
-        /// nil for the defect of a single variant.
+        /// The affected metric, or nil for the defect of a single variant.
         var metric: MetricInfo?
         /// The title of the suspect, then that of its rival if it has one.
         var variants: [String]
@@ -12,13 +13,14 @@ extension Doubt {
     package enum Audience {
         /// Somebody who has run the command, and gets examples and advice.
         case user
-        /// The same before the scores are known. A result that the difference works against keeps its verdict.
+        /// The same user before the scores are known. The wording is cautious, because some results may still keep their
+        /// verdicts.
         case forecast
         /// The reader of a table, who has no command to change.
         case reader
     }
 
-    /// Those among some caveats.
+    /// Returns the entries for the caveats that are doubts.
     package static func entries(of caveats: [Caveat], in content: ReportContent) -> [Entry] {
         let hasCommonProtocol =
             caveats.contains { $0.doubt != nil }
@@ -39,7 +41,8 @@ extension Doubt {
 }
 
 extension [Doubt.Entry] {
-    /// One for all differences in format, and one for each other kind, however many metrics and variants have it.
+    /// Returns one warning for all differences in format and one for each other kind, however many metrics and variants have
+    /// it.
     package func notes(for audience: Doubt.Audience) -> [Note] {
         let formats = filter { $0.doubt.kind.isFormat && $0.doubt.isOfPair }
         let formatKinds = Set(formats.map(\.doubt.kind))
@@ -56,7 +59,7 @@ extension [Doubt.Entry] {
         return [.warning(([shortage.text.withCapital + "."] + sentences).joined(separator: " "))]
     }
 
-    /// For entries of one kind, or of the kinds of format.
+    /// Words one warning. The entries must be of one kind, or all be differences in format.
     private func sentence(for audience: Doubt.Audience) -> String {
         let pairs = filter(\.doubt.isOfPair)
         let isOfFormat = pairs.contains(where: \.doubt.kind.isFormat)

@@ -5,6 +5,7 @@ package struct Doubt: Sendable, Hashable {
         case minor
         /// A defect of most videos, or one that costs a verdict. This entry is about the variant alone.
         case major
+        /// A confound has cost a pair of variants its verdict.
         case withheld
         /// The user has asked for the verdict with `--allow`.
         case allowed
@@ -18,7 +19,7 @@ package struct Doubt: Sendable, Hashable {
     var found: FoundDefect?
     /// What would make the comparison fair; nil if nothing does.
     var remedy: String?
-    /// Set if the samples are too few for a verdict, so that no remedy could lead to one.
+    /// The lack of samples, if they are too few for a verdict, so that no remedy could lead to one.
     var shortage: Shortfall?
 
     package var isOfPair: Bool { outcome == .withheld || outcome == .allowed }
@@ -79,7 +80,7 @@ extension Doubt {
         var defects: DefectSurvey
     }
 
-    /// nil for a confound that explains nothing.
+    /// Returns nil unless the confound has cost the verdict, or the verdict was given because `--allow` names it.
     ///
     /// - Parameters:
     ///   - sides: the model and the baseline.
@@ -104,9 +105,9 @@ extension Doubt {
 // MARK: - Before the first video
 
 extension Doubt {
-    /// What the known formats of the variants' videos will cost.
+    /// Returns warnings about the verdicts that different video formats may cost, before any video is generated.
     ///
-    /// - Parameter formats: by the id of the variant.
+    /// - Parameter formats: the known format of each variant's videos, by variant id.
     package static func foreseen(
         among variants: [Variant], formats: [String: ScoreConditions], metrics: [MetricInfo],
         allowed: Allowances

@@ -2,29 +2,30 @@ import Foundation
 
 /// How a variant's real videos were cut to reference clips. Scores against different cuts get no verdict.
 package struct ClipCut: Sendable, Hashable {
+    /// How frames are taken from the real videos.
     package enum Pace: Sendable, Hashable {
         case stride(Double)
-        /// The real videos differ in their rates, and are read at these. Empty while they are unknown.
+        /// The real videos differ in their frame rates, and are read at these rates. The list is empty while they are unknown.
         case rates([Double])
     }
 
-    /// The raw values are those of the option `image_fit`.
+    /// How a frame is fitted to the size of the clip. The raw values are those of the option `image_fit`.
     package enum Window: String, Sendable { case crop, stretch, pad, shortSide = "short-side" }
 
-    /// nil if it is unknown, or differs from sample to sample. The same holds for the size.
+    /// The number of frames. Like the width and the height, it is nil if it is unknown or differs between samples.
     package var frames: Int?
     package var width: Int?
     package var height: Int?
-    /// nil for videos that are read as they are.
+    /// The pace is nil for videos that are read as they are.
     package var pace: Pace?
     /// The first frame, counted from the input image.
     package var offset = 0
-    /// nil until first frames have told it.
+    /// The window is nil until the first frames of the videos have revealed it.
     package var window: Window?
 
     package static let uncut = ClipCut()
 
-    /// Whether the two differ in what is known of both.
+    /// Whether the two cuts differ in a property that is known for both.
     package func conflicts(with other: ClipCut) -> Bool {
         func differ<Value: Equatable>(_ field: KeyPath<ClipCut, Value?>) -> Bool {
             guard let own = self[keyPath: field], let theirs = other[keyPath: field] else { return false }
@@ -37,7 +38,7 @@ package struct ClipCut: Sendable, Hashable {
     }
 }
 
-// In words.
+// Descriptions of a cut for messages and reports.
 extension ClipCut {
     package var paceText: String {
         func text(_ number: Double) -> String { String(format: "%.4g", number) }

@@ -9,7 +9,7 @@ package struct DeviceComparison: Sendable, Hashable, Codable {
     package var device: String
     /// `fp32`, `tf32`, `fp16` or `int16`.
     package var arithmetic: String
-    /// Relative to the size of the CPU's values; nil if the user has skipped the comparison.
+    /// The difference relative to the size of the CPU's values, or nil if the user has skipped the comparison.
     package var difference: Double?
 
     private enum CodingKeys: String, CodingKey { case network, weights, device, arithmetic, difference }
@@ -55,7 +55,7 @@ extension [DeviceComparison] {
 
     private var largest: DeviceComparison? { self.max { $0.difference ?? 0 < $1.difference ?? 0 } }
 
-    /// Empty if no network ran on a device, and no generator in int16.
+    /// One line about all comparisons. It is empty if no network ran on a device, and no generator in int16.
     package var summary: String {
         let compared = filter { $0.difference != nil }
         let skipped = filter { $0.difference == nil }

@@ -7,7 +7,7 @@ package struct FailureGroup: Sendable, Equatable {
     package var cause: Reason
     /// The common reason, without names. Lengths of videos that are too short are given as a range.
     package var reason: String
-    /// None where the value of a set failed.
+    /// The failed videos. The list is empty if a distribution metric failed as a whole.
     package var videos: [ReportContent.VideoKey]
 
     package init(
@@ -27,7 +27,7 @@ package struct FailureGroup: Sendable, Equatable {
         return names.count > count ? "\(shown) and \(names.count - count) more" : shown
     }
 
-    /// Grouped by variant, stage and reason, in the order of the first failure.
+    /// Groups failures by variant, stage and reason, in the order of their first occurrence.
     package static func all(of failures: [ReportContent.Failure]) -> [FailureGroup] {
         struct Line: Hashable {
             var reason: String
@@ -52,9 +52,9 @@ package struct FailureGroup: Sendable, Equatable {
         }
     }
 
-    /// - Parameter causes: of one kind.
+    /// Returns one text for several causes of the same kind.
     private static func text(of causes: [Reason]) -> String {
-        // A name that all of them have is not that of a video.
+        // If all causes are equal, any name in them is not that of a single video, so it stays.
         if Set(causes).count == 1 { return causes[0].description }
 
         var lengths: [Int] = []

@@ -5,7 +5,7 @@ import Statistics
 /// Absolute margins are in the units that tables print, so 0.5 is half a point of a metric that is shown as 97.4.
 package struct Margins: Sendable, Hashable {
     package enum Choice: Sendable, Hashable {
-        /// The one that ``MetricInfo/automaticMargin`` has for the metric.
+        /// The metric's ``MetricInfo/automaticMargin``.
         case automatic
         case given(EquivalenceMargin)
 
@@ -23,7 +23,7 @@ package struct Margins: Sendable, Hashable {
     }
 
     package var general = Choice.automatic
-    /// By the id of the metric.
+    /// The exceptions, by metric id.
     package var byMetric: [String: Choice] = [:]
 
     package static let expected =
@@ -60,7 +60,7 @@ package struct Margins: Sendable, Hashable {
         byMetric[metric.id] ?? metric.standsFor.flatMap { byMetric[$0] }
     }
 
-    /// In the units of the tables.
+    /// Returns the margin of a metric in the units of the tables.
     private func shownMargin(of metric: MetricInfo) -> EquivalenceMargin {
         let choice = exception(for: metric) ?? general
         return if case .given(let margin) = choice { margin } else { metric.automaticMargin }

@@ -1,7 +1,7 @@
 import Statistics
 
 extension ReportContent {
-    /// What people answered in a blind study of the videos.
+    /// The results of a human evaluation, in which raters judged the videos without knowing their models.
     public struct People: Sendable, Codable, Equatable {
         /// How people answer.
         public enum Form: String, Sendable, Codable, CaseIterable {
@@ -13,7 +13,7 @@ extension ReportContent {
             case scale
         }
 
-        /// What the answers say of one variant.
+        /// The result of one variant in one question.
         public struct Result: Sendable, Codable, Equatable {
             /// Id of the variant.
             package var variantID: String
@@ -53,7 +53,7 @@ extension ReportContent {
         public struct Correlation: Sendable, Codable, Equatable {
             /// Id of the metric.
             public var metric: String
-            /// nil for all videos.
+            /// The category, or nil for all videos.
             public var category: String?
             /// Spearman's ρ between videos of the same samples; positive where people like what the metric prefers.
             public var value: Double
@@ -112,7 +112,7 @@ extension ReportContent {
         public var samples: Int
         public var questions: [Question]
         public var excluded: [Exclusion]
-        /// When a rater is left out.
+        /// The rule by which raters are excluded, in words.
         public var rule: String
 
         private enum CodingKeys: String, CodingKey {

@@ -1,6 +1,6 @@
-/// How weights are told apart whose numbers say nothing about a published model.
+/// The marks with which tables flag random and demo weights, whose numbers say nothing about a published model.
 extension Provenance {
-    /// The most misleading first.
+    /// The kinds of weights that need a warning, the most misleading first.
     package static let warnings: [Provenance] = [.synthetic, .demo]
 
     package static func warning(_ weights: [Provenance?]) -> Provenance? {

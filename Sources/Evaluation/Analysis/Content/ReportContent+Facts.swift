@@ -1,5 +1,6 @@
 import Statistics
 
+/// The parts of a report's content that describe the run: its test set, files, costs, failures and provenance.
 extension ReportContent {
     /// The test set that was run or scored.
     public struct TestSet: Sendable, Codable, Equatable {
@@ -10,23 +11,23 @@ extension ReportContent {
         public var categories: [Category]
         /// How videos are made and compared, in words: (`frames`, `16`), (`size`, `64×64`), …
         public var protocolSettings: [Setting]
-        /// What a reader sees, in a few sentences.
+        /// A few sentences that describe the test set to the reader.
         public var reading: String?
-        /// Why rows of an ablation may do other than the paper's.
+        /// A note on why the results of an ablation may differ from the paper's.
         public var ablationNote: String?
         /// SHA-256 over the names and categories of the samples; nil where nobody knows them.
         public var samplesHash: String?
-        /// What its plan or its folder calls it, such as `outdoor`, whereas `id` is `folder` for every custom test set.
+        /// The name from its plan or folder, such as `outdoor`. In contrast, `id` is `folder` for every custom test set.
         package var name: String?
 
-        /// What the column `suite` of the SQL views calls it; nil for its id.
+        /// The value of the column `suite` in the SQL views, or nil if that is the id.
         package var nameInPlan: String?
 
         private enum CodingKeys: String, CodingKey {
             case id, version, title, categories, protocolSettings, reading, ablationNote, samplesHash, name
         }
 
-        /// For the column `test_set` of exported rows.
+        /// The value of the column `test_set` in exported rows.
         package var exportedName: String { name ?? id }
 
         package init(
@@ -42,7 +43,7 @@ extension ReportContent {
         /// N: samples over all categories.
         public var samples: Int { categories.reduce(0) { $0 + $1.samples } }
 
-        /// Videos that a variant has where nothing failed.
+        /// Returns the number of videos that a variant has if nothing failed.
         package func videos(of variant: Variant) -> Int { samples * max(1, variant.seeds.count) }
     }
 
@@ -98,14 +99,14 @@ extension ReportContent {
 
         /// `scored videos`, `reference videos` or `samples`.
         public var subject: String
-        /// Whether these are what sets are compared with.
+        /// Whether these are the reference videos of the distribution metrics.
         public var isReference: Bool
-        /// All of the following in one line.
+        /// The counts below, as one line of text.
         public var summary: String
         public var seen: Int
         public var used: Int
         public var leftOut: [LeftOut]
-        /// What was assumed about the files, and what else a reader must know about them.
+        /// Notes on what was assumed about the files, and on anything else that a reader must know about them.
         public var notes: [String]
 
         private enum CodingKeys: String, CodingKey {
@@ -136,7 +137,7 @@ extension ReportContent {
         public var flopsPerForward: Double?
         /// The same, as counted by the profiler of the generator's paper.
         public var profiledFlopsPerForward: Double?
-        /// In chronological order.
+        /// The time of each stage of generation, in chronological order.
         public var stages: [Timing]
 
         private enum CodingKeys: String, CodingKey {
@@ -160,7 +161,7 @@ extension ReportContent {
         /// Relative to the folder of `report.md`.
         public var path: String
         public var title: String
-        /// What is in the columns and rows.
+        /// A description of the picture's columns and rows.
         public var caption: String
 
         private enum CodingKeys: String, CodingKey { case path, title, caption }
@@ -175,7 +176,7 @@ extension ReportContent {
         public var video: VideoKey
         /// The failed stage: `generate`, `decode`, or a metric id.
         public var stage: String
-        /// What happened and what to do.
+        /// A message that says what happened and what to do.
         public var reason: String {
             get { cause.description }
             set { cause = .other(newValue) }
@@ -235,7 +236,7 @@ extension ReportContent {
         public var metrics: [String]
         /// The run's own names of samples that are renamed in this report, by the names here.
         public var samples: [String: String]?
-        /// As in `Provenance`.
+        /// The name of the run in pages and messages; see `Provenance.experiment`.
         package var experiment: String?
 
         package var shownName: String { experiment ?? run }
@@ -267,11 +268,11 @@ extension ReportContent {
         package var experiment: String?
         /// Known answers of the networks with official weights; nil if there are none.
         package var weightChecks: [WeightCheck]?
-        /// nil if no network ran on a device.
+        /// The comparisons of devices with the CPU, or nil if no network ran on a device.
         package var deviceChecks: [DeviceComparison]?
         /// Tells the run from one with the same number in another database; nil in reports of earlier versions.
         package var planHash: String?
-        /// nil for a run that is not part of its folder's last experiment.
+        /// The status of the test set, or nil for a run that is not part of its folder's last experiment.
         package var testSetStatus: TestSetStatus?
         /// The number of test sets in its sweep, which share one error rate; nil for one.
         package var testSetCount: Int?
@@ -282,7 +283,7 @@ extension ReportContent {
                 "suiteCount"
         }
 
-        /// What pages call the run; nil in a report of several.
+        /// The name of the run on pages, or nil in a report of several runs.
         package var shownName: String? { reference == nil ? nil : experiment ?? reference }
 
         package init(
@@ -298,7 +299,7 @@ extension ReportContent {
 
     /// The weights of one network.
     public struct Weights: Sendable, Codable, Hashable {
-        /// What they belong to: `consisti2v`, `clip_vit_b32`, …
+        /// The model or network that the weights belong to, such as `consisti2v` or `clip_vit_b32`.
         public var component: String
         public var weightClass: Records.Provenance
         /// File, repository or salt.

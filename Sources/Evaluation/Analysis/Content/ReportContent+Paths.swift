@@ -1,7 +1,8 @@
 import Statistics
 
+/// Removes this machine's paths from a report, so that it can be shared.
 extension ReportContent {
-    /// The same without the paths of this machine, for others.
+    /// A copy of the content without the full paths of this machine.
     public var withoutPaths: ReportContent {
         let settings = variants.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
         let paths = ShortPaths(
@@ -10,7 +11,7 @@ extension ReportContent {
         return shortening(paths)
     }
 
-    /// The same with short paths. Names and prompts stay as they are.
+    /// Returns a copy with short paths. Names and prompts stay as they are.
     package func shortening(_ paths: ShortPaths) -> ReportContent {
         var content = self
         content.shortenFiles(paths)

@@ -1,3 +1,4 @@
+/// The facts that a report knows about its video files, apart from their scores.
 extension ReportContent {
     /// The part of a video file that was scored.
     package struct StoredVideo: Sendable, Equatable {
@@ -7,10 +8,12 @@ extension ReportContent {
         var contents: String
         /// Its length, frame size, frame rate, compression and bars, as far as they are known.
         package var format: ScoreConditions
-        /// What the inspection of its pixels has found. The declarations of the defects read these.
+        /// This and the following five properties come from the inspection of the pixels. The types in `KnownDefects.swift`
+        /// read them.
         package var isMostlyBlank = false
         package var repeatsFrames = false
-        /// Zero if the bars are thin, or if the input image has them too.
+        /// The percentage of the area that letterbox bars cover. It is zero if they are thin, or if the input image has them
+        /// too.
         package var percentOfOwnBars = 0
         /// Whether an option has chosen a part of its frames.
         package var isCropped = false
@@ -18,7 +21,8 @@ extension ReportContent {
         package var isMisnamed = false
         /// The area of the video among its panels, as `--crop` takes it.
         package var panel: String?
-        /// From the results folder if the file lies there, and otherwise from where the command was given.
+        /// The path, relative to the results folder if the file is there, and otherwise to the folder where the command was
+        /// run.
         package var path: String?
         /// The clip or image that it was made from, as seen from where the command was given.
         package var source: String?
@@ -34,12 +38,12 @@ extension ReportContent {
         }
     }
 
-    /// What `--crop auto` has kept of a video with bars.
+    /// The area that `--crop auto` has kept of a video with bars.
     package struct Crop: Sendable, Codable, Equatable {
         package var video: VideoKey
-        /// As `--crop` takes it: `WIDTHxHEIGHT+X+Y`.
+        /// The area in the form that `--crop` accepts: `WIDTHxHEIGHT+X+Y`.
         package var area: String
-        /// Of the file's frames.
+        /// The size of the file's frames before the crop.
         package var width: Int
         package var height: Int
 

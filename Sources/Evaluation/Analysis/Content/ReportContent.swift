@@ -14,9 +14,9 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var metrics: [MetricInfo]
     /// One value for each video and metric, in any order.
     public var scores: [Score]
-    /// Values of set metrics, one per variant and metric.
+    /// The values of distribution metrics, one per variant and metric.
     public var setValues: [SetValue]
-    /// Why some of them are missing.
+    /// The reasons why values of distribution metrics are missing.
     public var setGaps: [SetGap]
     /// Numbers of files found, used and left out; nil for test sets with their own files.
     public var files: [Files]?
@@ -62,40 +62,41 @@ public struct ReportContent: Sendable, Codable, Equatable {
     package var omissions: [String] = []
     /// The categories to which the test set was limited; empty for all.
     package var chosenCategories: [String] = []
-    /// Ids of the distribution metrics that have values only for more categories than those.
+    /// Ids of the distribution metrics that have no value for `chosenCategories` alone.
     var metricsOutsideSubset: [String] = []
-    /// Whether the costs were measured on more categories than those.
+    /// Whether the costs were measured on more categories than `chosenCategories`.
     package var hasTimesOfWholeSet = false
     /// The lengths and sizes of the stored videos, such as `16 frames of 256×256`; empty if none was generated.
     package var videoForms: [String] = []
-    /// By the id of a metric: the names of the networks that compute it, such as `DINO ViT-B/16`.
+    /// The names of the networks that compute each metric, such as `DINO ViT-B/16`, by metric id.
     package var networks: [String: [String]] = [:]
     /// How the samples' own videos were cut to reference clips; empty for other references.
     package var referenceCuts: [String] = []
-    /// What those notes affect that change numbers, also among the notes of `files`. `add(_:)` fills this and `notes`.
+    /// The variants and metrics that are affected by notes, including the notes of `files`. `add(_:)` fills this and `notes`.
     package internal(set) var facts: [ScoreFact] = []
     /// Whether the references were given apart from the test set.
     package var hasOtherReferences = false
-    /// By the id of their variant.
+    /// The video files, by variant id.
     package var storedVideos: [String: [StoredVideo]] = [:]
     /// The videos from which `--crop auto` has removed bars; nil for none.
     package var crops: [Crop]?
     /// The group of each sample that shares its source with others. Intervals and tests keep a group together.
     package var sampleGroups: [String: String] = [:]
-    /// Those of the notes that say how samples were grouped, or why they were not.
+    /// The notes that say how samples were grouped, or why they were not.
     package var groupingNotes: [String] = []
-    /// nil unless the run stops when its comparisons are decided.
+    /// The stopping rule, or nil unless the run stops when its comparisons are decided.
     package var stopping: StoppingRule?
     /// The columns that come from runs that stopped early.
     package var sequences: [Column: SampleSequence] = [:]
-    /// False for runs of earlier versions, for joined runs, and for content that a program has put together.
+    /// Whether the variants already carry their factors. If not, `FactorGuess` reads them from the names. That is needed for
+    /// runs of earlier versions, for joined runs, and for content that a program has put together.
     package var hasRecordedFactors = false
     /// The table of the ConsistI2V paper that it fills, if it is the only test set of its experiment.
     package var paperTable: Int?
     /// The folders in which its commands were given, as far as they are known.
     package var projectFolders: [String] = []
 
-    // Here and in other stored types, JSON keeps the first name of variants: variants.
+    // The keys are part of `report.json`, so they keep their names when a property is renamed.
     private enum CodingKeys: String, CodingKey {
         case stopping
         case title, testSet = "suite", variants, metrics, scores, setValues, setGaps, files, reference,
@@ -131,7 +132,7 @@ extension ReportContent {
         facts = (facts + added.facts).uniqued()
     }
 
-    /// Takes the notes of several runs in place of its own. What holds for all variants of one run does not hold for the others.
+    /// Replaces the notes with those of several runs. A fact about all variants of one run is limited to those variants.
     mutating func takeNotes(of contents: [ReportContent]) {
         notes = contents.flatMap(\.notes).uniqued()
         facts = contents.flatMap { content in
@@ -143,7 +144,8 @@ extension ReportContent {
         }.uniqued()
     }
 
-    /// What follows from the weights of the models and networks. It needs no note, so it also holds for results of earlier versions.
+    /// The facts about stand-in models and demo networks. They are derived from the weights, so older results without notes
+    /// have them.
     package var standInFacts: [ScoreFact] {
         let toyMetrics = metrics.filter { $0.weights == .demo && $0.unavailable == nil }.map(\.id)
         guard !toyMetrics.isEmpty, !DemoTestSets.ids.contains(testSet.id) else {
@@ -171,7 +173,7 @@ extension ReportContent {
         public var category: String
         /// Id of the variant.
         package var variantID: String
-        /// nil for videos that came finished.
+        /// The seed, or nil for a finished video that has none.
         public var seed: UInt64?
 
         private enum CodingKeys: String, CodingKey {
@@ -219,7 +221,7 @@ extension ReportContent {
         package var movements: [CameraMovement]?
         /// The values of the clips that the value is the mean of, for VBench-Long's metrics.
         package var clips: [Double]?
-        /// What it was computed from. Files do not have it.
+        /// The conditions under which the score was computed. They are not written to result files.
         package var conditions = ScoreConditions()
 
         package var address: ScoreAddress { ScoreAddress(video: video, metric: metric) }
@@ -250,13 +252,14 @@ extension ReportContent {
         package var variantID: String
         /// Id of the metric.
         public var metric: String
-        /// With its uncertainty, unscaled.
+        /// The unscaled value with its uncertainty.
         public var result: Statistics.SetValue
-        /// Values that agree in it are of the same samples, seeds and reference, block by block.
+        /// A key for pairing. Values with the same key come from the same samples, seeds and reference, block by block.
         public var pairing: String?
-        /// What it was computed from. Files do not have it.
+        /// The conditions under which the value was computed. They are not written to result files.
         package var conditions = ScoreConditions()
-        /// What it is tested by; nil for small sets, and for metrics that have none. Files do not have it.
+        /// The per-sample scores on which the value is tested. They are nil for small sets and for metrics that have none, and
+        /// are not written to result files.
         package var sampleScores: SampleScores?
         /// Whether some of its samples are related, which `blocks` ignore.
         var hasRelatedSamples = false
@@ -297,7 +300,7 @@ extension ReportContent {
     }
 }
 
-/// In files, the parts of the result stand beside the others.
+/// In files, the fields of `result` are listed at the same level as the other fields.
 extension ReportContent.SetValue: Codable {
     private enum CodingKeys: String, CodingKey { case variantID = "variant", metric, pairing }
 
@@ -327,7 +330,7 @@ extension ReportContent {
         setValues.first { $0.variantID == variantID && $0.metric == metric }
     }
 
-    /// By variant: the samples that have a value.
+    /// The samples that have at least one value, by variant id.
     var scoredSamples: [String: Set<String>] {
         scores.reduce(into: [:]) { samples, score in
             if score.value != nil { samples[score.video.variantID, default: []].insert(score.video.sample) }
@@ -383,8 +386,8 @@ extension Variant {
 }
 
 extension [Variant] {
-    /// What people call the variants, with their ids: titles, also as tables shorten them, then ids, numbers from 1 and the
-    /// folders of their videos. No name stands for two.
+    /// The names by which a user can refer to the variants, with their ids. In order of precedence, they are full and short
+    /// titles, ids, numbers from 1, and folder names. Each name occurs once.
     fileprivate var names: [(name: String, id: String)] {
         let variants = self
         let indices = variants.indices
@@ -416,7 +419,7 @@ extension [Variant] {
     /// a control is labelled, and a built-in model has its own name.
     package var withShortTitles: [Variant] { withLabels.map(\.withShownTitle) }
 
-    /// The same with the stored names of built-in models.
+    /// The variants with the short titles of ablations and controls. Built-in models keep their stored names.
     var withLabels: [Variant] {
         let full = filter { $0.ablation == Ablation() }
         return map { variant in

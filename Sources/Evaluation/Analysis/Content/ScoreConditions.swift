@@ -1,4 +1,5 @@
-/// What a score was computed from, apart from the video's pixels and the metric itself.
+/// The conditions under which a score was computed, such as frame size, frame rate, crop and input image. A difference in them
+/// between two variants may be a `Confound`.
 package struct ScoreConditions: Sendable, Hashable {
     /// The frame rate that a file states, which an option may have replaced.
     package struct RateLabel: Sendable, Hashable {
@@ -15,8 +16,8 @@ package struct ScoreConditions: Sendable, Hashable {
 
         fileprivate var scoredRate: Double { rate / step }
 
-        /// Whether two files have different labels, and different numbers of frames that last equally long by them. Equal frames
-        /// under a false label do not.
+        /// Whether two files really differ in frame rate: their labels and frame counts differ, but their durations agree.
+        /// Files with equal frames and a false label do not pass this check.
         fileprivate func isConfirmed(by other: RateLabel) -> Bool {
             func ratio(_ one: Double, _ other: Double) -> Double { max(one, other) / min(one, other) }
             let ofLengths = ratio(Double(frames), Double(other.frames))
@@ -28,9 +29,9 @@ package struct ScoreConditions: Sendable, Hashable {
 
     /// A value that is missing is unknown, or not read by the metric. It counts as equal to any other.
     package var values: [ConditionDifference.Kind: String]
-    /// nil if the metric reads no real videos, or if their cut is unknown.
+    /// The cut of the reference clips, or nil if the metric reads no real videos or if their cut is unknown.
     package var cut: ClipCut?
-    /// nil if the file states no rate.
+    /// The frame rate that the file states, if any.
     package var label: RateLabel?
     /// The mean distance between the scored frames in their file, if they are so unevenly spaced that the metric notices it.
     package var unevenStep: Double?
@@ -38,7 +39,7 @@ package struct ScoreConditions: Sendable, Hashable {
     package var frameOptions: [String] = []
     /// The run that has the score.
     package var run: String?
-    /// What the score's own run calls the sample, if a report of several runs calls it something else.
+    /// The sample's name in the score's own run, if a report of several runs has renamed it.
     package var ownSample: String?
 
     package init(_ values: [ConditionDifference.Kind: String] = [:]) { self.values = values }

@@ -28,7 +28,7 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     /// The numbers of samples after which the comparisons are tested.
     package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
 
-    /// Those of them at which kernel distances are tested.
+    /// The numbers of samples after which kernel distances are tested.
     package var kernelSampleCounts: [Int] { SequentialKernelTest.sampleCounts(upTo: order.count) }
 }
 

@@ -9,11 +9,12 @@ package struct WeightCheck: Sendable, Codable, Hashable {
         case notChecked = "not checked"
     }
 
+    /// One measured number of a check, with its expected value.
     package struct Value: Sendable, Codable, Hashable {
         package var name: String
         /// Such as `0.9550 ± 0.001` or `below 0.3`.
         package var expected: String
-        /// nil if it was not measured, or is not a number.
+        /// The measured value, or nil if it was not measured or is not a number.
         package var found: Double?
         package var foundText: String
         package var isAsExpected: Bool

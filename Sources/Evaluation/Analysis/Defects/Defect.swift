@@ -6,7 +6,7 @@
 package protocol Defect: Sendable {
     /// The name in `--allow` and in JSON.
     var id: String { get }
-    /// What the affected videos have, such as `repeated frames`.
+    /// A phrase for what the affected videos have, such as `repeated frames`.
     var title: String { get }
     var mention: DefectMention { get }
     /// The gate passes no model that has the defect in most samples, or to more than this extent in any video, unlike its baseline.
@@ -18,7 +18,7 @@ package protocol Defect: Sendable {
     func effect(on metric: MetricInfo) -> ConditionDifference.Effect
     /// A more exact title for these affected videos.
     func title(of videos: [InspectedVideo]) -> String
-    /// What a user can do about the affected videos of a variant, as an instruction; nil if nothing helps.
+    /// Returns an instruction that says what to do about the affected videos of a variant, or nil if nothing helps.
     ///
     /// - Parameter total: the number of all its videos.
     func remedy(for videos: [InspectedVideo], of variant: Variant, among total: Int) -> String?
@@ -37,16 +37,17 @@ extension Defect {
 /// When readers are told of a defect that costs no verdict.
 package enum DefectMention: Sendable {
     case always
-    /// If over a tenth of a variant's videos have it. A few sound videos look like it, as a scene at rest looks frozen.
+    /// The defect is mentioned if over a tenth of a variant's videos have it. A few sound videos can seem to have it, as a
+    /// scene at rest looks frozen.
     case ifCommon
     case never
 }
 
-/// What is known about one video.
+/// The facts about one video from which a `Defect` measures its extent.
 package struct InspectedVideo: Sendable {
     package var sample: String
     package var seed: UInt64?
-    /// nil for imported scores.
+    /// The video's file, or nil for imported scores.
     package var file: ReportContent.StoredVideo?
     package var timeline: ReportContent.Timeline?
     /// Its PSNR, or else its SSIM or LPIPS, with the metric.

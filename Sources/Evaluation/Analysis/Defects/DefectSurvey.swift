@@ -10,11 +10,11 @@ package struct DefectSurvey: Sendable {
         var extents: [Kind: Int] = [:]
     }
 
-    /// Of the competing variants, in their order.
+    /// The defects of the competing variants, in the order of the variants.
     package private(set) var found: [FoundDefect] = []
-    /// By variant and sample, without the videos that have no defect.
+    /// The videos that have a defect, by variant id and sample.
     private var flawed: [String: [String: [Video]]] = [:]
-    /// By variant and sample: the seeds of all videos. Most reports have no defect, and never need them.
+    /// The seeds of all videos, by variant id and sample. They are computed on demand, because most reports have no defect.
     private let seeds: Deferred<[String: [String: Set<UInt64?>]]>
 
     /// Two videos with the same defect differ if its extents are so many percentage points apart.
@@ -80,12 +80,12 @@ package struct DefectSurvey: Sendable {
         }
     }
 
-    /// Equal for variants whose videos have the same defects.
+    /// Returns a value that is equal for variants whose videos have the same defects.
     func signature(of variantID: String) -> some Hashable {
         flawed[variantID, default: [:]].mapValues(Set.init)
     }
 
-    /// In the order of their seeds.
+    /// Returns the videos of one sample, with or without defects, in the order of their seeds.
     private func videos(of variantID: String, _ sample: String) -> [Video] {
         let known = seeds.value[variantID]?[sample] ?? []
         return known.sorted { $0 ?? 0 < $1 ?? 0 }.map { seed in
@@ -125,7 +125,7 @@ package struct DefectSurvey: Sendable {
 }
 
 extension ReportContent {
-    /// By variant, in the order of their samples and seeds: the videos that were read, or compared with a reference.
+    /// The videos that were read or compared with a reference, by variant id, sorted by sample and seed.
     fileprivate var inspectedVideos: [String: [InspectedVideo]] {
         struct Key: Hashable {
             var variantID: String

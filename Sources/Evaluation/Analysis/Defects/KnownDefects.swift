@@ -15,7 +15,7 @@ extension ConditionDifference.Kind {
     package static let knownDefects: [Self] = [bars, panels, repeats, blank, frozen, copies, names]
 }
 
-/// Bars that the input image has too are not the model's, and do not count.
+/// The frames have letterbox bars. Bars that the input image has too are not the model's fault, and do not count.
 private struct LetterboxBars: Defect {
     let id = "bars"
     let title = "letterbox bars"
@@ -86,6 +86,7 @@ private struct RepeatedFrames: Defect {
     }
 }
 
+/// The video has blank frames.
 private struct BlankFrames: Defect {
     let id = "blank"
     let title = "blank frames"
@@ -122,7 +123,7 @@ private struct FrozenFrames: Defect {
     }
 }
 
-/// Only metrics with references can show a copy: by a Fréchet distance of zero, or by nearly equal pixels.
+/// The video is a copy of a reference video. This shows as a Fréchet distance of zero, or as nearly equal pixels.
 private struct ReferenceCopies: Defect {
     let id = "copies"
     let title = "copies of the reference videos"
@@ -171,13 +172,14 @@ private struct MisnamedVideos: Defect {
 }
 
 extension MetricInfo {
-    /// An imperfect model also comes closer to real videos by staying with its input image.
+    /// The effect of blank, frozen or repeated frames. They flatter most metrics, because even a distance to real videos
+    /// improves if an imperfect model stays with its input image.
     fileprivate var effectOfStillFrames: ConditionDifference.Effect {
         [.motion, .content].contains(reading) ? .none : .flatters
     }
 }
 
 extension Variant {
-    /// A plan knows the generator of each variant, and a report the folder of finished videos.
+    /// Whether i2vbench generates the videos. A plan tells by the variant's generator, and a report by the lack of a folder.
     var isGenerated: Bool { generator == nil ? folder == nil : kind == .generated }
 }

@@ -10,7 +10,8 @@ package struct Factor: Sendable, Hashable {
 
     package var name: String
     package var kind: Kind
-    /// In numeric order if the factor is ordered, otherwise in the order of the variants. A component is on, then off.
+    /// The levels, in numeric order if the factor is ordered, and otherwise in the order of the variants. A component has on,
+    /// then off.
     package var levels: [Level]
 
     package init(name: String, kind: Kind, levels: [Level]) {
@@ -19,7 +20,7 @@ package struct Factor: Sendable, Hashable {
         self.levels = levels
     }
 
-    /// The final checkpoint of a training has no number, and comes last.
+    /// Whether all levels are numbers. The final checkpoint of a training may lack a number, and comes last.
     package var isOrdered: Bool {
         let numbered = kind == .checkpoint && levels.count > 1 ? levels.dropLast() : levels[...]
         return numbered.allSatisfy { $0.number != nil }
@@ -28,15 +29,18 @@ package struct Factor: Sendable, Hashable {
     package static let modelName = "model"
 }
 
-/// What the variants of a report differ in. Tables, charts and the planned comparisons follow from it.
+/// The design of an experiment: the factors in which its variants differ. Tables, charts and planned comparisons follow from
+/// it.
 ///
 /// It reads what runs have recorded: the model and the settings of each variant.
 package struct Design: Sendable {
+    /// A variant with its level in each factor.
     package struct DesignedVariant: Sendable {
         /// Id of the variant.
         package var id: String
         package var model: String
-        /// By the name of the factor. A factor is missing if the model does not have it, or if it has no effect in this variant.
+        /// The levels by factor name. A factor is missing if the model does not have it, or if it has no effect in this
+        /// variant.
         package var levels: [String: String]
         /// Its values of the settings that only other models vary.
         package var fixed: [String: String] = [:]
@@ -46,11 +50,11 @@ package struct Design: Sendable {
 
     /// The variants that compete, in the order of the tables.
     package private(set) var variants: [DesignedVariant]
-    /// The model first, if there are several beside other factors; then settings, then components.
+    /// The factors. The model comes first if there are several models and other factors too; then settings, then components.
     package private(set) var factors: [Factor]
     /// The planned comparisons, by model and factor.
     package private(set) var steps: [Step] = []
-    /// The same, divided into groups: those of each factor, and an ablation's components together.
+    /// The planned comparisons in groups: one for each factor, and one for all components of an ablation.
     package private(set) var families: [[Step]] = []
     /// Every set of variants that has all combinations of two to five components.
     package private(set) var factorials: [Factorial] = []
@@ -133,7 +137,7 @@ package struct Design: Sendable {
         level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
-    /// The full variant of the only ablated model, if there are other models and nothing else varies.
+    /// The full variant of the only ablated model. It is nil unless there are other models and no setting varies.
     package var fullModelAmongRivals: DesignedVariant? {
         let components = factors.filter { $0.kind == .component }.map(\.name)
         let ablated = variants.filter { components.contains(where: $0.lacks) }.map(\.model).uniqued()
@@ -173,7 +177,7 @@ package struct Design: Sendable {
 }
 
 extension [Factor] {
-    /// The names of those that are components.
+    /// The names of the factors that are components.
     package var components: [String] { filter { $0.kind == .component }.map(\.name) }
 }
 
@@ -225,7 +229,7 @@ private struct LevelReading {
 
     private(set) var variants: [Design.DesignedVariant] = []
     private var kinds: [String: Factor.Kind] = [:]
-    /// Of the factors, as they were met.
+    /// The names of the factors, in the order of their first occurrence.
     private var names: [String] = []
 
     init(_ allVariants: [Variant]) {
@@ -326,8 +330,8 @@ extension Design.DesignedVariant {
 }
 
 extension Array {
-    /// The same with checkpoints and the variants of finished videos in the order of their levels, whatever the order of their
-    /// folders. Other elements keep their places.
+    /// Returns the array with checkpoints and variants of finished videos sorted by their levels, whatever the order of their
+    /// folders. Other elements keep their positions.
     package func inOrderOfLevels(_ planned: (Element) -> Variant) -> [Element] {
         let variants = map(planned)
         let movable = indices.filter { variants[$0].settings?.contains { $0.kind != nil } == true }
@@ -383,7 +387,8 @@ extension Design {
 }
 
 extension Design {
-    /// The same with the names under which built-in models are shown. A model keeps its name if only some of its variants are built in.
+    /// Returns the design with the display names of built-in models. A model keeps its name if only some of its variants are
+    /// built in.
     package func withShownNames(of allVariants: [Variant]) -> Design {
         var selection = Selection()
         for alike in variants.grouped(by: \.model) {

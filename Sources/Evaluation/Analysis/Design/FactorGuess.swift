@@ -4,9 +4,9 @@ import Foundation
 ///
 /// A run does this once, before its first video, and records the result. ``Design`` reads only recorded values.
 package struct FactorGuess {
-    /// In the given order, with their models and factors.
+    /// The variants in the given order, with the guessed models and factors.
     package private(set) var variants: [Variant]
-    /// What was guessed, for the user.
+    /// Notes that tell the user what was guessed.
     package private(set) var notes: [String] = []
 
     private static let fewestCheckpoints = 3
@@ -27,7 +27,7 @@ package struct FactorGuess {
     /// The variants that share a name of their model.
     private struct Model {
         var name: String
-        /// Positions in `systems`.
+        /// Indices into `variants`.
         var indices: [Int]
     }
 
@@ -67,6 +67,7 @@ package struct FactorGuess {
 // MARK: - key=value
 
 extension FactorGuess {
+    /// Reads settings from names such as `cfg=7.5,steps=25`.
     private mutating func readAssignments() {
         let candidates = models { $0.isFinished }.filter { $0.name.contains("=") }
         guard candidates.count > 1, let names = AssignedNames(candidates.map(\.name)) else { return }
@@ -120,10 +121,12 @@ extension FactorGuess {
         }
     }
 
+    /// Returns whether the numbers in some names are training steps, rather than job numbers or sampler steps.
+    ///
     /// - Parameter amongSettings: whether other numbers vary in the names, too.
     private static func isTraining(_ steps: [Int], pattern: String, amongSettings: Bool) -> Bool {
         let largest = steps.max() ?? 0
-        // Jobs and samples are numbered like this.
+        // Names that are only small or consecutive numbers belong to jobs or samples.
         if pattern == "#" { return largest - (steps.min() ?? 0) >= steps.count && largest > 2 * steps.count }
         guard largest <= mostSamplerSteps else { return true }
 
@@ -176,6 +179,7 @@ extension FactorGuess {
         }
     }
 
+    /// Finds the model of an ablation that has all components, by a name such as `full` or `ours`.
     private func fullModel(among models: [Model], prefix: String, _ components: [String]) -> Model? {
         let everything = components.joined()
         var names = [
@@ -197,7 +201,8 @@ extension FactorGuess {
 // MARK: - Baseline
 
 extension FactorGuess {
-    /// In `wo_baseline_loss`, the word names a component. So a variant that lacks a component is never taken.
+    /// Takes the first variant with “baseline” in its title, or titled “base”, as the baseline. A variant that lacks a
+    /// component is never taken, because in `wo_baseline_loss` the word names the component.
     private mutating func readBaseline() {
         let candidates = variants.indices.filter { variants[$0].competes }
         let isKnown = variants.contains { $0.isBaseline == true || $0.isGuessedBaseline == true }
@@ -271,7 +276,7 @@ extension FactorGuess {
         }
     }
 
-    /// nil for a value that does not vary.
+    /// Returns the kind of a factor, or nil if its value does not vary.
     private static func kind(ofFactor name: String, levels: [String]) -> VariantSetting.Kind? {
         guard levels.count > 1 else { return nil }
         if levels.count == 2, Set(levels.compactMap(ComponentLevel.isOn)).count == 2 { return .component }
@@ -297,7 +302,7 @@ extension Variant {
 }
 
 extension ReportContent {
-    /// The same with the factors of its variants, and with these in the order of the tables.
+    /// A copy whose variants have their factors, guessed if none were recorded, and are in the order of the tables.
     var withFactors: ReportContent {
         var content = self
         if !hasRecordedFactors {

@@ -16,7 +16,7 @@ package struct FactorialEffect: Sendable, Equatable {
     package var metric: String
     /// Name of the full model.
     package var model: String
-    /// One for a main effect, several for an interaction.
+    /// The components. A main effect has one, and an interaction has several.
     package var components: [String]
     package var assessment: Assessment
 
@@ -75,7 +75,7 @@ extension ScoreColumn {
 
     private static func mean(_ values: [Double]) -> Double { values.reduce(0, +) / Double(values.count) }
 
-    /// nil unless the sets have the same samples, seeds and reference.
+    /// Averages values of a distribution metric. Returns nil unless the sets have the same samples, seeds and reference.
     private static func average(_ sets: [ReportContent.SetValue]) -> ReportContent.SetValue? {
         guard var average = sets.first, sets.allSatisfy({ $0.pairing == average.pairing }) else { return nil }
         func mean(of field: (ReportContent.SetValue) -> Double?) -> Double? {

@@ -10,7 +10,7 @@ extension Design {
         package var variant: String
         var isRemoval = false
 
-        /// nil unless the step removes a component.
+        /// The component that the step removes, or nil for any other step.
         package var component: String? { isRemoval ? factor : nil }
     }
 }
@@ -61,7 +61,8 @@ struct PlannedComparisons {
         }
     }
 
-    /// A variant in which some factor has no effect stands for all levels of that factor.
+    /// Returns the comparisons between levels of one factor. A variant in which some factor has no effect matches all its
+    /// levels.
     private static func steps(along factor: Factor, among variants: [Design.DesignedVariant]) -> [Design.Step]
     {
         let name = factor.name
@@ -100,6 +101,7 @@ struct PlannedComparisons {
         return steps
     }
 
+    /// Returns the comparisons between two models, at equal levels of the factors that both have.
     private static func steps(from baselines: [Design.DesignedVariant], to variants: [Design.DesignedVariant])
         -> [Design
         .Step]

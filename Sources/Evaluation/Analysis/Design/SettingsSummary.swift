@@ -1,4 +1,4 @@
-/// What was varied and what was held fixed, over the variants that compete.
+/// Lists for a report's set-up which settings were varied and which were held fixed, over the competing variants.
 package struct SettingsSummary {
     /// One setting, with the variants that have each of its values.
     package struct Row {
@@ -42,7 +42,8 @@ package struct SettingsSummary {
         }
     }
 
-    /// `run: checkpoint-500 (1a2b3c4d), final_checkpoint (5e6f7a8b)` for each training, with the source of the parts that it lacks.
+    /// Returns a line for each training run, such as `run: checkpoint-500 (1a2b3c4d), final_checkpoint (5e6f7a8b)`. It also
+    /// says where a lone U-Net takes its VAE and text encoder from.
     ///
     /// - Parameter isComplete: whether long lists of checkpoints are given in full.
     package func trainings(isComplete: Bool) -> [String] {

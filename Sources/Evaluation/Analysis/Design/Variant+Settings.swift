@@ -18,7 +18,7 @@ extension Variant {
         return grid + recorded + (switches?.settings ?? [])
     }
 
-    /// What an ablation can switch on and off. A grid is not shown as an ablation, so its points have none.
+    /// The components that an ablation can switch on and off. A grid is not shown as an ablation, so its points have none.
     package var components: [VariantSetting] {
         (toggles?.settings ?? []) + (settings ?? []).filter { $0.kind == .component }
     }
@@ -28,7 +28,7 @@ extension Variant {
 
     package var isGridPoint: Bool { gridPoint != nil }
 
-    /// What its variants have in common.
+    /// The name of the variant's model, which all variants of that model share.
     var modelName: String {
         if let model { return model }
         guard !isGridPoint else { return "FrameInit grid" }
@@ -61,7 +61,7 @@ extension Variant {
         return conditioning.filter { !paperRow[$0] }.map(\.rawValue).filter { !trainedWithout.contains($0) }
     }
 
-    /// What it lacks, if its model has declared its components; nil for finished videos.
+    /// The components that the variant lacks, if its model has declared its components. It is nil for finished videos.
     package var ablation: Ablation? {
         if let toggles { return toggles }
         let isDeclared = hasComponents && components.allSatisfy { $0.origin?.isDescriptive == false }

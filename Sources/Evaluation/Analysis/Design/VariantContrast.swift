@@ -61,19 +61,19 @@ extension Design {
         return variantIDs.grouped { id in others.map { level(of: id, in: $0) } }
     }
 
-    /// One for each pair of factors.
+    /// The interaction of each pair of factors for which the design has one.
     package var interactions: [Interaction] {
         factors.filter { $0.levels.count > 1 }.allPairs.compactMap {
             Interaction(of: $0[0], with: $0[1], in: self)
         }
     }
 
-    /// For each component, the average effect of removing it.
+    /// The average effect of removing each component.
     package var removals: [VariantContrast] {
         steps.filter { $0.component != nil }.grouped(by: \.factor).map(VariantContrast.init)
     }
 
-    /// All that a report may test besides pairs of variants.
+    /// The contrasts that a report may test in addition to pairs of variants.
     var compoundContrasts: [VariantContrast] {
         var all = removals + interactions.map(\.contrast)
         all += factorials.flatMap { $0.combinations.map($0.contrast) }
@@ -82,7 +82,7 @@ extension Design {
 }
 
 extension Factorial {
-    /// That of a ``FactorialEffect``.
+    /// Returns the contrast that measures the ``FactorialEffect`` of some components.
     package func contrast(of components: [String]) -> VariantContrast {
         func side(_ parity: Int) -> [String] {
             let rows = ([[]] + combinations).filter { absent in
@@ -100,7 +100,7 @@ extension Factor {
 }
 
 extension Array {
-    /// Each element with each later one.
+    /// All pairs of elements, each with the earlier element first.
     package var allPairs: [[Element]] {
         indices.flatMap { second in self[..<second].map { [$0, self[second]] } }
     }

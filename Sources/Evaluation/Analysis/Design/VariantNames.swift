@@ -1,11 +1,11 @@
-// The forms of names that ``FactorGuess`` reads.
+// Parsers for the forms of variant names from which ``FactorGuess`` reads factors.
 
 import Foundation
 
 /// Names such as `cfg=7.5,steps=25` or `ours_cfg=7.5_num_steps=25`, all with the same keys.
 struct AssignedNames {
     struct Reading {
-        /// What stands before the first key; usually empty.
+        /// The text before the first key, which is usually empty.
         var prefix: String
         var values: [String]
     }
@@ -24,7 +24,7 @@ struct AssignedNames {
             return nil
         }
 
-        // Between two signs stand a value and the next key. The key is the end that all names have in common.
+        // The text between two equals signs is a value and the next key. The key is the ending that all names have in common.
         var columns: [[String]] = []
         for position in 0..<count - 1 {
             let texts = pieces.map { $0[position] }
@@ -70,7 +70,7 @@ struct AssignedNames {
 
 /// A name that says which components a variant lacks: `wo_frameinit`, `ours-no-cfg`, `w/o A & B`, `w.o.SAF`.
 struct RemovalName {
-    /// What stands before the first of them; usually empty.
+    /// The text before the first removed component, which is usually empty.
     var prefix: String
     private var parts: [String]
 
@@ -118,7 +118,7 @@ package enum ComponentLevel {
     private static let on = Set(["on", "true", "yes", "with", "w", "enabled"].map(Spelling.init))
     private static let off = Set(["off", "false", "no", "without", "wo", "disabled"].map(Spelling.init))
 
-    /// nil for any other level.
+    /// Returns true for words such as `on`, false for words such as `off`, and nil for any other level.
     package static func isOn(_ level: String) -> Bool? {
         if level == Ablation.level(isOn: true) { return true }
         if level == Ablation.level(isOn: false) { return false }
@@ -130,7 +130,7 @@ package enum ComponentLevel {
 }
 
 extension [String] {
-    /// Without the words that all end in, such as `-videos` or `_seed0`.
+    /// The names without the ending that all of them share, such as `-videos` or `_seed0`.
     var withoutCommonEnding: [String] {
         guard count > 1, let first else { return self }
         let endings = first.indices.dropFirst().filter { "-_".contains(first[$0]) }.map { first[$0...] }

@@ -29,9 +29,9 @@ package struct Caveat: Sendable, Hashable {
     package var kind: Kind
     /// Ids of the variants; empty for all.
     package var variants: [String] = []
-    /// For a difference, the variants on its other side.
+    /// The variants on the other side of a difference.
     package var others: [String] = []
-    /// Its id; nil for all metrics.
+    /// The id of the affected metric, or nil for all metrics.
     package var metric: String?
 
     package init(kind: Kind, variants: [String] = [], others: [String] = [], metric: String? = nil) {
@@ -74,7 +74,7 @@ package struct Caveat: Sendable, Hashable {
         }
     }
 
-    /// Such a caveat says nothing about a variant that is shown alone.
+    /// Whether the caveat concerns the ranking, and so says nothing about a variant that is shown alone.
     var isAboutRanks: Bool {
         switch kind {
         case .notRanked, .separateSamples: true
@@ -84,7 +84,7 @@ package struct Caveat: Sendable, Hashable {
 }
 
 extension ScoreFact.Kind {
-    /// Whether the scores may be of something else than the model's videos beside their own inputs and references.
+    /// Whether the videos may have been scored against the wrong input images or the wrong part of their references.
     package var makesScoresDoubtful: Bool {
         switch self {
         case .wrongStart, .otherWindow, .otherStride: true
@@ -246,7 +246,7 @@ extension ReportContent {
     /// Below this, the bias of FVD and FID can put models in the wrong order.
     private static let samplesForStableDistances = 400
 
-    /// False for a metric of single videos.
+    /// Whether a distribution metric has too few samples for a stable value. It is false for a per-video metric.
     package func hasFewSamples(for metric: MetricInfo) -> Bool {
         guard let videos = largestSet(in: metric)?.videos else { return false }
         return min(videos, testSet.samples) < Self.samplesForStableDistances

@@ -2,28 +2,28 @@ import Statistics
 
 /// One value of a ``ResultGrid``.
 package struct ResultCell {
-    /// Unscaled.
+    /// The unscaled mean.
     package var mean: Double
-    /// nil for a category, whose interval is only computed on request.
+    /// The confidence interval. It is nil for a category, whose interval is only computed on request.
     package var interval: Interval?
     package var videos: Int
-    /// Whether these are fewer than the N of captions.
+    /// Whether the cell has fewer videos than the N that captions state.
     package var lacksVideos: Bool
 }
 
 /// The results of one test set by variant, metric and category, with all that a reader has to know about them.
 package struct ResultGrid: Sendable {
 
-    /// By variant: the N of captions.
+    /// The number of videos that captions state as N, by variant id.
     package private(set) var videoCounts: [String: Int] = [:]
-    /// By variant: the seconds to generate one video.
+    /// The seconds to generate one video, by variant id.
     package private(set) var seconds: [String: Double] = [:]
-    /// What “all” stands for under a selection.
+    /// The selected variants and metrics. They apply where the scope of `caveats(in:)` names none.
     var selected = ResultScope()
     @Boxed private var aggregates: Aggregates
     private var allCaveats: [Caveat] = []
     private let competing: Set<String>
-    /// By the id of a distribution metric: the size of its largest set.
+    /// The size of the largest set of each distribution metric, by metric id.
     private let setSizes: [String: Int]
     private let hasSeparateSamples: Bool
 
@@ -44,7 +44,8 @@ package struct ResultGrid: Sendable {
             .all
     }
 
-    /// Imported videos: the number scored; generated ones: the number planned.
+    /// Returns the N of captions: the scored videos if they are imported or the run stops early, and otherwise the planned
+    /// ones.
     private func videoCount(of variant: Variant, scored: [ReportContent.VideoKey], _ content: ReportContent)
         -> Int
     {
@@ -57,7 +58,7 @@ package struct ResultGrid: Sendable {
         guard isImported || content.stopping != nil, !scored.isEmpty else {
             return content.testSet.videos(of: variant)
         }
-        // A rating without a seed is of its sample's videos, and no further one.
+        // A rating without a seed belongs to the existing videos of its sample, so it does not count as another video.
         let seeded = Set(scored.filter { $0.seed != nil }.map(\.sample))
         return scored.count { $0.seed != nil || !seeded.contains($0.sample) }
     }
@@ -104,7 +105,7 @@ package struct ResultGrid: Sendable {
         Set(scoresBySample(variant, metric, category: nil).map(\.count)).count > 1
     }
 
-    /// Sorted by seed. The positions match even where each sample has seeds of its own.
+    /// Returns the scores of each sample, sorted by seed. The positions match even if each sample has different seeds.
     private func scoresBySample(_ variant: String, _ metric: MetricInfo, category: String?) -> [[ReportContent
         .Score]]
     {

@@ -1,13 +1,14 @@
 import Files
 import Foundation
 
+/// Writes rows as CSV text.
 package enum CSVText {
     package static func lines(_ rows: [[String]]) -> String {
         rows.map { $0.map(field).joined(separator: ",") + "\r\n" }.joined()
     }
 
-    /// Quoted where needed. Names that a spreadsheet would compute, such as `=SUM(A1:A9)`, get an apostrophe before them,
-    /// by which they stay text.
+    /// Quotes a field where needed. Text that a spreadsheet would compute, such as `=SUM(A1:A9)`, gets a leading apostrophe so
+    /// that it stays text.
     private static func field(_ text: String) -> String {
         let text = isFormula(text) ? "'" + text : text
         let needsQuotes = text.containsASCII(anyOf: "\",\r\n")
@@ -15,7 +16,7 @@ package enum CSVText {
             ? "\"" + text.replacing("\"", with: "\"\"") + "\"" : text
     }
 
-    /// `=1+1`, `@SUM(A1)`, `-cat`, `-2+3`, but not `-0.5` or `+0.5 n.s.`
+    /// Whether a spreadsheet would compute the text: `=1+1`, `@SUM(A1)`, `-cat` or `-2+3`, but not `-0.5` or `+0.5 n.s.`
     private static func isFormula(_ text: String) -> Bool {
         guard text.hasPrefix("+") || text.hasPrefix("-") else {
             return text.hasPrefix("=") || text.hasPrefix("@")
@@ -31,6 +32,7 @@ package enum CSVText {
     }
 }
 
+/// Makes file names from titles.
 package enum FileSlug {
     /// Small letters, digits and single hyphens, at most 60 of them; `fallback` where nothing is left.
     package static func text(_ title: String, fallback: String = "row") -> String {

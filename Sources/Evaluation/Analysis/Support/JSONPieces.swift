@@ -1,8 +1,8 @@
 import Files
 import Foundation
 
-/// Long arrays of a JSON text, encoded some elements at a time: an encoder's own tree of ten thousand scores takes many
-/// times the memory of their text.
+/// Encodes long JSON arrays in pieces to save memory. An encoder's tree of ten thousand scores takes many times the memory of
+/// their text.
 package enum JSONPieces {
     private static let together = 128
 
@@ -23,7 +23,7 @@ package enum JSONPieces {
         let parts = try stride(from: 0, to: elements.count, by: together).map { index in
             let part = Array(elements[index..<min(index + together, elements.count)])
             let encoded = String(decoding: try encoder.encode(part), as: UTF8.self)
-            // Without the brackets of the part, which have lines of their own in text of several.
+            // Drop the brackets around the piece. In pretty-printed text they have their own lines.
             return depth == nil
                 ? String(encoded.dropFirst().dropLast())
                 : String(encoded.dropFirst().dropLast(2)).replacingASCII("\n", with: "\n" + indent)

@@ -3,9 +3,10 @@ struct Match<Value> {
     var model: Value
     var baseline: Value
 
-    /// A video without a seed, which came finished, is paired with every seed of the other side.
+    /// Pairs a value with the candidates of the same seed. A finished video without a seed is paired with every seed of the
+    /// other side.
     ///
-    /// - Parameter candidates: those of the baseline for the same sample.
+    /// - Parameter candidates: the baseline's values for the same sample.
     static func all(of value: Value, among candidates: [Value], seed: (Value) -> UInt64?) -> [Match] {
         let wanted = seed(value)
         // By far the most common case, which needs no search.

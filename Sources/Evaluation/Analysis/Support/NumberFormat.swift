@@ -53,13 +53,13 @@ package enum NumberFormat {
     /// `0.012`, `< 0.001`
     package static func pValue(_ p: Double) -> String { p < 0.001 ? "< 0.001" : fixed(p, decimals: 3) }
 
-    /// The same within a sentence: `p = 0.012`, `p < 0.001`.
+    /// A p value for use within a sentence: `p = 0.012`, `p < 0.001`.
     package static func chance(_ p: Double) -> String { (p < 0.001 ? "p " : "p = ") + pValue(p) }
 
     /// The shortest text that parses to the same number: `0.1`, `1e-05`.
     package static func exact(_ value: Double) -> String { value.description }
 
-    /// The same without `.0`.
+    /// The shortest exact text, without a trailing `.0`.
     package static func short(_ value: Double) -> String {
         let text = exact(value)
         return text.hasSuffix(".0") ? String(text.dropLast(2)) : text
@@ -72,8 +72,8 @@ package enum RangeEnd: Sendable, Hashable {
 
     private static let margin = 0.01
 
-    /// The end that all values are within 1 % of, or nil. nil for empty groups, and for ranges that are open or as wide as
-    /// that of the Inception Score, most of which no value reaches.
+    /// Returns the end of the range that all values are within 1 % of. Returns nil if there is none or if there are no values.
+    /// It also returns nil for ranges that are open or as wide as that of the Inception Score, most of which no value reaches.
     package static func reached(by values: [Double], range: ValueRange?) -> RangeEnd? {
         guard let lower = range?.lower, let upper = range?.upper, lower < upper, upper - lower <= 100,
             !values.isEmpty

@@ -1,4 +1,4 @@
-/// Parts of sentences.
+/// Builds parts of English sentences, such as lists and the names of metrics.
 package enum Phrase {
     /// The most metrics that one list names.
     private static let longestList = 5

@@ -1,6 +1,6 @@
 /// The part of the results that a table or a figure shows.
 package struct ResultScope: Sendable, Equatable {
-    /// Ids; nil for all.
+    /// The ids of the shown variants and metrics. Each is nil if all are shown.
     package var variants: [String]?
     package var metrics: [String]?
     /// The variants that it compares with each other; nil for all pairs.

@@ -6,12 +6,13 @@ import Foundation
 /// A path in the project becomes relative to it. Any other keeps as much of its end as is unique: `/data/x/test` and
 /// `/data/y/test` become `x/test` and `y/test`.
 package struct ShortPaths: Sendable {
+    /// A folder or file, with the short name that replaces its full path.
     private struct Root {
         var path: String
         var name: String
     }
 
-    /// The longest first.
+    /// The known roots, sorted with the longest path first.
     private var roots: [Root] = []
     /// The first parts of the paths that are known to be paths, such as `scratch`. They need not exist on this machine.
     private let topFolders: Set<Substring>
@@ -19,10 +20,10 @@ package struct ShortPaths: Sendable {
     /// The words of names and prompts that look like paths, such as `/media/logo`.
     private let usersWords: Set<Substring>
 
-    /// Leads from the folder in which a text is read back to the project.
+    /// The relative path, such as `../../`, from the folder in which a text is read back to the project.
     private var wayToProject = ""
 
-    /// What may precede and follow a path in a message, a list or JSON.
+    /// The characters that may precede and follow a path in a message, a list or JSON.
     private static let openers = Set(" \t\n([{“‘\"'`=,:")
     private static let closers = Set(" \t\n()[]”’\"'`,;|\\")
 
@@ -50,7 +51,7 @@ package struct ShortPaths: Sendable {
             folders.contains { path.hasPrefix($0 + "/") }
         }
         let outside = paths.filter { !projects.contains($0) && !isBelow($0, projects + paths) }
-        // A relative path takes its name too. Other words, such as the name of a test set, do not.
+        // The name of an existing relative path is taken too, so that no shortened path gets it.
         let relative = pieces.filter { piece in
             !piece.hasPrefix("/") && projects.contains { PathKind(at: "\($0)/\(piece)") != nil }
         }
@@ -74,7 +75,7 @@ package struct ShortPaths: Sendable {
     package mutating func tellApart(_ files: [String]) {
         let unnamed = files.filter { $0.hasPrefix("/") && root(at: $0[...]) == nil }
         let folder = Self.commonFolder(of: unnamed)
-        // Below a folder such as `/home` are the names of users.
+        // A top-level folder such as `/home` is not used, because the paths below it would show user names.
         guard folder.split(separator: "/").count > 1 else { return }
         add(Root(path: folder, name: "."))
     }
@@ -92,13 +93,13 @@ package struct ShortPaths: Sendable {
         roots.insert(root, at: roots.firstIndex { $0.path.count < root.path.count } ?? roots.endIndex)
     }
 
-    /// A value that is one path.
+    /// Shortens a value that is one path.
     package func path(_ path: String) -> String {
         guard path.hasPrefix("/") else { return path }
         return root(at: path[...]).map { Self.rest(of: path[...], after: $0) } ?? path.fileName
     }
 
-    /// Command lines. Prompts stay as they are.
+    /// Shortens the paths in command lines. Prompts stay as they are.
     package func commands(_ text: String) -> String {
         text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             guard let arguments = Self.arguments(of: String(line)) else { return message(String(line)) }
@@ -107,7 +108,7 @@ package struct ShortPaths: Sendable {
         }.joined(separator: "\n")
     }
 
-    /// The text of a plan file, whose paths start in its own folder.
+    /// Shortens the paths in the text of a plan file, and makes them relative to the plan's folder.
     package func plan(_ text: String, at file: String) -> String {
         let folders = path(file).split(separator: "/").dropLast().filter { $0 != "." }
         var paths = self
@@ -115,7 +116,7 @@ package struct ShortPaths: Sendable {
         return paths.message(text)
     }
 
-    /// A text of i2vbench or of a user's script that may name files, such as the reason of a failure.
+    /// Shortens the paths in a message of i2vbench or of a user's script, such as the reason of a failure.
     package func message(_ text: String) -> String {
         guard text.utf8.contains(UInt8(ascii: "/")) else { return text }
         var result = ""
@@ -164,14 +165,14 @@ package struct ShortPaths: Sendable {
         return isInProject ? String(rest.dropFirst()) : root.name + rest
     }
 
-    /// For a whole argument or setting. A single part, as in `/noise`, has to exist.
+    /// Whether a whole argument or setting is a full path. A path of a single part, such as `/noise`, has to exist.
     private static func isPathValue(_ text: String) -> Bool {
         let parts = text.split(separator: "/")
         guard text.hasPrefix("/"), !text.hasPrefix("//"), !parts.isEmpty else { return false }
         return parts.count > 1 || PathKind(at: text) != nil
     }
 
-    /// For a word in a message, which may also be part of a name, as in “B (8 /16)”.
+    /// Whether a word in a message is a full path. It could also be part of a name, as in “B (8 /16)”.
     private func isPath(_ word: String) -> Bool {
         let parts = word.split(separator: "/")
         guard parts.count > 1, Self.isPathValue(word) else { return false }
@@ -179,7 +180,7 @@ package struct ShortPaths: Sendable {
         return isKnown || parts.count > 3 || parts[parts.count - 1].contains(".")
     }
 
-    /// Without a last slash, and without the parts of a pattern such as `{model}/*.mp4`.
+    /// Returns the path without a trailing slash, and without the parts of a pattern such as `{model}/*.mp4`.
     private static func fixedPart(of path: String) -> String {
         let parts = path.split(separator: "/")
         let fixed = parts.prefix { !$0.contains(where: "*?{".contains) }

@@ -5,7 +5,7 @@ package struct Drift: Sendable, Codable, Equatable {
     /// A mean over videos, unscaled.
     package struct Estimate: Sendable, Codable, Equatable {
         package var mean: Double
-        /// nil for a single sample.
+        /// The confidence interval, or nil for a single sample.
         package var interval: Interval?
         package var videos: Int
 
@@ -44,7 +44,7 @@ struct DriftAnalysis {
         var value: Double
     }
 
-    /// What the windows of a video depend on.
+    /// The properties of a video that decide its time windows.
     private struct Format: Hashable {
         var frames: Int
         var framesPerSecond: Double
@@ -70,7 +70,7 @@ struct DriftAnalysis {
         windowSeconds = max(1, (longest * slowest / Self.mostPoints).rounded(.up)) / slowest
     }
 
-    /// In the order of the measures, with motion last.
+    /// Returns the drift of each variant in each measure, in the order of the measures, with motion last.
     func drifts(of measures: [FrameMeasure]) -> [Drift] {
         let timelines = Dictionary(
             grouping: content.timelines.filter { $0.frames >= Self.fewestFrames }, by: \.video.variantID

@@ -1,4 +1,4 @@
-/// The events of a report: each one, and their numbers by model.
+/// The events in a report's videos, such as freezes and glitches: a list of all of them, and counts for each model.
 package struct EventSummary: Sendable, Codable, Equatable {
     /// A row of `events.csv`.
     package struct Row: Sendable, Codable, Equatable {
@@ -26,13 +26,13 @@ package struct EventSummary: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey { case variant, inspected, notInspected, affected }
     }
 
-    /// In the order of the models, then by video and frame.
+    /// The events, sorted by model, video and frame.
     package private(set) var found: [Row] = []
     package private(set) var counts: [Count] = []
 
     private enum CodingKeys: String, CodingKey { case found, counts }
 
-    /// nil for a report without videos, such as one of imported scores.
+    /// Returns nil for a report without videos, such as one of imported scores.
     init?(_ content: ReportContent) {
         guard !content.timelines.isEmpty else { return nil }
         let byVariant = Dictionary(grouping: content.timelines, by: \.video.variantID)
@@ -57,7 +57,8 @@ package struct EventSummary: Sendable, Codable, Equatable {
 
     package static let fileName = "events.csv"
 
-    /// nil if no video was inspected: a file without rows would say that there are no events.
+    /// Returns the text of `events.csv`, or nil if no video was inspected. A file without rows would claim that there are no
+    /// events.
     package func csv(testSet: String) -> String? {
         guard counts.contains(where: { $0.inspected > 0 }) else { return nil }
         let columns = [
@@ -137,7 +138,7 @@ package enum FramesCSV {
 
     /// - Parameters:
     ///   - rate: nil if it is unknown.
-    ///   - testSet: the last column, under ``headerWithSuite``.
+    ///   - testSet: the last column, under ``headerWithTestSet``.
     package static func lines(
         _ series: FrameSeries, of metric: String, in video: ReportContent.VideoKey, rate: Double?,
         testSet: String? = nil

@@ -1,12 +1,12 @@
 extension ReportContent {
-    /// What happens in one video over time.
+    /// The events and per-frame values of one video.
     package struct Timeline: Sendable, Equatable {
         package var video: VideoKey
         package var frames: Int
         package var framesPerSecond: Double
-        /// nil if they were not looked for.
+        /// The events, or nil if they were not looked for.
         package var events: [VideoEvent]?
-        /// By metric: the series that `FrameMeasure` describes. `FrameSeries.motionMetric` has the change of the pixels.
+        /// The series that `FrameMeasure` describes, by metric id. `FrameSeries.motionMetric` has the change of the pixels.
         package var series: [String: FrameSeries]
 
         package init(
@@ -35,7 +35,7 @@ extension ReportContent {
         package var motion: FrameSeries? { series[FrameSeries.motionMetric] }
     }
 
-    /// Without those of real videos and controls.
+    /// The timelines of the competing variants, which excludes real videos and controls.
     package var timelinesOfModels: [Timeline] {
         let models = Set(variants.filter(\.competes).map(\.id))
         return timelines.filter { models.contains($0.video.variantID) }
@@ -79,7 +79,7 @@ extension Variant {
 
 /// The one series of a metric that curves and timelines show, and how to read it.
 package struct FrameMeasure: Sendable {
-    /// With the title, direction and scale of the series.
+    /// The metric, with the title, direction and scale of the series.
     package private(set) var metric: MetricInfo
     let curve: FrameCurve
 
@@ -111,7 +111,7 @@ package struct FrameMeasure: Sendable {
         }
     }
 
-    /// The same for metrics that summarise one series in different ways.
+    /// An id that is equal for metrics that summarise one series in different ways.
     package var id: String { curve.quantity?.id ?? metric.id }
 
     /// A stored value, or a mean of some, in the metric's own unit.
@@ -122,7 +122,7 @@ package struct FrameMeasure: Sendable {
         series.mean(in: window, withoutFirst: false).map(converted)
     }
 
-    /// The same as if the window were a whole video, that is without the pair that leads into it.
+    /// The mean over a window as if it were a whole video, that is without the pair of frames that leads into it.
     func mean(of series: FrameSeries, asClip window: Range<Int>) -> Double? {
         series.mean(in: window, withoutFirst: curve.isOfPairs).map(converted)
     }

@@ -1,6 +1,7 @@
 import Statistics
 
-/// A video to look at, and the frame.
+/// A video that a reader should look at, because it lost against the baseline or has events, with the frame that shows this
+/// best.
 package struct WorstCase: Sendable, Codable, Equatable {
     /// How a video does in one metric, against the same sample of another model.
     package struct Loss: Sendable, Codable, Equatable {
@@ -16,13 +17,13 @@ package struct WorstCase: Sendable, Codable, Equatable {
     }
 
     package var video: ReportContent.VideoKey
-    /// nil for a video that is only listed for its events.
+    /// The loss, or nil for a video that is only listed for its events.
     package var loss: Loss?
     package var events: [VideoEvent]
-    /// nil if the metric has no values for single frames.
+    /// The frame to show, or nil if the metric has no per-frame values.
     package var frame: Int?
-    /// The frame that it is shown with: the one before it, or the one before a colour drift began. nil for frame 0,
-    /// which is shown with the input image.
+    /// The frame to show beside it: the one before it, or the one before a colour drift began. It is nil for frame 0, which is
+    /// shown with the input image.
     package var earlierFrame: Int?
 
     private enum CodingKeys: String, CodingKey { case video, loss, events, frame, earlierFrame }
@@ -33,7 +34,7 @@ package struct WorstCases: Sendable {
     private typealias VideoKey = ReportContent.VideoKey
 
     private(set) var cases: [WorstCase] = []
-    /// By model: the id of the one that it is compared with.
+    /// The id of the baseline of each variant, by variant id.
     package let baselines: [String: String]
     /// For each video that has a counterpart, the metric in which it does worst.
     package private(set) var losses: [ReportContent.VideoKey: WorstCase.Loss] = [:]
@@ -41,9 +42,10 @@ package struct WorstCases: Sendable {
     private var timelines: [VideoKey: ReportContent.Timeline] = [:]
     private let measures: [FrameMeasure]
 
-    /// The rows of the table `worst-cases`. Pictures and `report.json` have more.
+    /// The number of rows in the table `worst-cases`. Pictures and `report.json` have more.
     package static let listedVideos = 5
-    /// Most videos that are listed for their loss, and for their events alone.
+    /// The maximum number of videos that are listed for their loss. Those with only events get `eventLimit`, or fill up to
+    /// eight.
     private static let lossLimit = 12
     private static let eventLimit = 4
 
@@ -60,8 +62,8 @@ package struct WorstCases: Sendable {
         cases = chosen(among: content.timelinesOfModels)
     }
 
-    /// The full model of an ablation, or else the report's baseline. Either of two other models may be the
-    /// new one, so each is compared with the other.
+    /// Chooses each variant's baseline: the full model of its ablation, or else the report's baseline. If there are just two
+    /// unrelated models and no stated baseline, either may be the new one, so each is compared with the other.
     private static func baselines(in content: ReportContent, _ design: Design) -> [String: String] {
         let variants = content.variants.filter(\.competes)
         let byID = Dictionary(variants.map { ($0.id, $0) }) { first, _ in first }
@@ -79,7 +81,7 @@ package struct WorstCases: Sendable {
                 baseline.id != variant.id,
                 variant.sharesProtocol(with: baseline), baselines[baseline.id] != variant.id || isPair
             else { continue }
-            // The full model is no case against its own variants.
+            // A full model is never listed as losing against its own ablations.
             if sequence(first: baseline.id, next: { withComponent[$0] }).contains(variant.id) { continue }
             baselines[variant.id] = baseline.id
         }
@@ -157,7 +159,7 @@ package struct WorstCases: Sendable {
         return result
     }
 
-    /// nil if the metric has no values for single frames.
+    /// Returns the worst frame of a video, or nil if the metric has no per-frame values.
     package func worstFrame(of video: ReportContent.VideoKey, in metric: String) -> Int? {
         guard let timeline = timelines[video], let measure = measures.first(where: { $0.metric.id == metric })
         else { return nil }

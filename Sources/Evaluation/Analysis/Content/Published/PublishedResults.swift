@@ -108,7 +108,7 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var testSet: String?
         package var cost: Cost?
         package var total: String?
-        /// Omitted for normal rounding.
+        /// The rounding of this column, or nil for normal rounding.
         package var rounding: Rounding?
 
         private enum CodingKeys: String, CodingKey {
@@ -123,7 +123,7 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var values: [String: Double]
         /// Text by column id.
         package var facts: [String: String]?
-        /// The enabled parts, in an ablation.
+        /// The enabled components, if the table is an ablation.
         package var toggles: Ablation?
         /// Id of the source, if it differs from the table's.
         package var source: String?
@@ -161,7 +161,7 @@ package struct PublishedTable: Sendable, Codable, Equatable {
     /// Ids of all our test sets behind its numbers.
     package var testSets: Set<String> { Set(columns.compactMap(\.testSet) + [testSet].compactMap { $0 }) }
 
-    /// What `--table` calls it.
+    /// The name of the table in `--table`.
     package var fileName: String {
         FileSlug.text("\(source == "consisti2v" ? "paper" : source)-table-\(number)")
     }

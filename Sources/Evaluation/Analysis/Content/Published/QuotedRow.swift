@@ -3,7 +3,7 @@ import Foundation
 /// A row that is copied from a paper. It is no part of the results, so nothing ranks or tests it.
 package struct QuotedRow: Sendable, Equatable {
     package var name: String
-    /// With the digits that the paper prints, by the id of the column.
+    /// The values with the digits that the paper prints, by column id.
     package var values: [String: String] = [:]
     /// Where it is printed; nil for a row that the user has copied.
     package var source: String?
