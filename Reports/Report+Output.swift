@@ -2,6 +2,7 @@ import Analysis
 import Files
 import Foundation
 
+/// The entry points that turn a report into documents, charts and files.
 extension Report {
     /// The whole text of the report after its first page, independent of the output format.
     package var document: Document { DetailsPage(context: ReportContext(self)).document }
@@ -9,13 +10,13 @@ extension Report {
     /// Every table that `tables/` has, except the first page's.
     package var namedTables: Document { DetailsPage(context: ReportContext(self)).namedTables }
 
-    /// The label of the weights and the table of means, for a run that goes on.
+    /// The label of the weights and the table of means, for a run that is still in progress.
     package var overview: [Block] { SummarySection(context: ReportContext(self)).overview }
 
     /// The charts that the document refers to.
     package var charts: [Chart] { ReportContext(self).charts.inDetails }
 
-    /// Those that only `--figure` draws.
+    /// The charts that only `--figure` draws.
     package var chartsOnRequest: [Chart] { ReportContext(self).chartsOnRequest }
 
     /// Writes the report in some formats into a folder, each file whole or not at all, and the charts. What VBench's
@@ -72,12 +73,12 @@ package enum ReportFormat: String, Sendable, CaseIterable {
     case html
     /// `vbench/*_eval_results.json`, `vbench/*_full_info.json`, `vbench/*_submission.zip`, and links to the videos under VBench's names
     case vbench
-    /// `statistics/*.npz`, means and covariances behind the metrics of sets
+    /// `statistics/*.npz`, the means and covariances behind the distribution metrics
     case npz
     /// `frames.csv`, the per-frame values of all metrics
     case frames
 
-    /// Written after every run.
+    /// The formats that are written after every run.
     package static let standard: Set<ReportFormat> = [.markdown, .json, .csv, .html, .latex]
     /// Formats of a document without scores.
     package static let text: Set<ReportFormat> = [.markdown, .tables, .latex, .html]

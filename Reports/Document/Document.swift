@@ -25,7 +25,7 @@ package struct Document: Sendable, Equatable {
         }
     }
 
-    /// In their order, those in folded sections included.
+    /// All tables in their order, including those in folded sections.
     var tables: [Table] {
         unfolded.compactMap { if case .table(let table) = $0 { table } else { nil } }
     }
@@ -36,7 +36,7 @@ package struct Document: Sendable, Equatable {
         package var document: Document
     }
 
-    /// In the order in which the names first appear.
+    /// The tables grouped by name, in the order in which the names first appear.
     package var tablesByName: [NamedTables] {
         let sourceBlocks: [Block] = source.isEmpty ? [] : [.paragraph(source)]
         return tables.grouped(by: \.name).map { tables in
@@ -94,7 +94,7 @@ package enum Block: Sendable, Equatable {
 
 /// Turns a document into one output format.
 package protocol DocumentRenderer {
-    /// `report.md`, …
+    /// The name of the file in a report's folder, such as `report.md`.
     var fileName: String { get }
     func render(_ document: Document) -> String
 }
@@ -104,9 +104,9 @@ package enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
     case text(String)
     case code(String)
     case strong(String)
-    /// Text that leads to an address, or to a path seen from the document.
+    /// A link to a web address, or to a path relative to the document.
     case reference(String, to: String)
-    /// Bold text that leads to an address, or to a path seen from the document.
+    /// A link like `reference`, in bold.
     case link(String, to: String)
 
     package init(stringLiteral value: String) { self = .text(value) }
@@ -120,7 +120,7 @@ package enum Span: Sendable, Equatable, ExpressibleByStringLiteral {
 }
 
 extension Block {
-    /// Where a heading is found from within the page: as GitHub names it.
+    /// Returns the anchor that GitHub gives a heading, such as `#by-category`.
     static func anchor(_ heading: String) -> String {
         let kept = heading.lowercased().filter { $0.isLetter || $0.isNumber || "-_ ".contains($0) }
         return "#" + kept.replacing(" ", with: "-")

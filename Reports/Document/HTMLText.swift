@@ -1,4 +1,4 @@
-/// Makes any text harmless in HTML and XML.
+/// Escapes text and paths for HTML and XML.
 package enum HTMLText {
     package static func escaped(_ text: String) -> String {
         var result = ""
@@ -19,7 +19,7 @@ package enum HTMLText {
         return result
     }
 
-    /// A path as a page refers to it: relative ones as they are, absolute ones as `file://` addresses.
+    /// Returns the percent-encoded address of a file. An absolute path becomes a `file://` address.
     static func address(_ path: String) -> String {
         let encoded = MarkdownText.destination(path)
         return path.hasPrefix("/") ? "file://" + encoded : encoded

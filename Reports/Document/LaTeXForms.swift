@@ -1,6 +1,6 @@
 /// The LaTeX that a user has given for some names and for a caption. All other text is escaped.
 package struct LaTeXForms: Sendable, Equatable {
-    /// Both by the name that other formats print.
+    /// The user's LaTeX and citation keys. Both are keyed by the name that other formats print.
     package var names: [String: String] = [:]
     package var citationKeys: [String: String] = [:]
     /// Replaces the first sentence of the caption.
@@ -8,13 +8,14 @@ package struct LaTeXForms: Sendable, Equatable {
 
     package init() {}
 
-    /// For a label that is one of the names, perhaps followed by levels, a unit or an arrow; nil for any other.
+    /// Returns the LaTeX for a label that is one of the names, perhaps followed by levels, a unit or an arrow. Returns nil for
+    /// any other label.
     func form(of label: String) -> String? {
         let candidates = (Array(names.keys) + citationKeys.keys).filter { name in
             label == name || [" (", " ↑", " ↓"].contains { label.hasPrefix(name + $0) }
         }
         guard let name = candidates.max(by: { $0.count < $1.count }) else { return nil }
-        // The braces keep a command such as `\bfseries` to the name.
+        // The braces limit a command such as `\bfseries` to the name.
         let text = names[name].map { "{\($0)}" } ?? LaTeXText.escaped(name)
         let citation = citationKeys[name].map { "~\\cite{\($0)}" } ?? ""
         return text + citation + LaTeXText.escaped(String(label.dropFirst(name.count)))
@@ -53,7 +54,7 @@ package struct LaTeXForms: Sendable, Equatable {
         return printed.filter { !"{}$^_\\".contains($0) }
     }
 
-    /// What would break the table around a piece of LaTeX; nil if nothing is found.
+    /// Returns a sentence that says why a piece of LaTeX would break the table around it, or nil if no flaw is found.
     package static func flaw(in latex: String) -> String? {
         if latex.allSatisfy(\.isWhitespace) { return "It is empty." }
         if latex.unicodeScalars.contains(where: { $0.value < 32 && $0 != "\n" }) {

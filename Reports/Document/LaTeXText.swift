@@ -1,4 +1,4 @@
-/// Makes any text harmless in LaTeX.
+/// Escapes and formats text for LaTeX.
 enum LaTeXText {
     private static let escapes: [Unicode.Scalar: String] = [
         "\\": "\\textbackslash{}", "{": "\\{", "}": "\\}", "&": "\\&", "%": "\\%", "$": "\\$", "#": "\\#",
@@ -15,7 +15,7 @@ enum LaTeXText {
         "←": "$\\leftarrow$", "△": "$\\nearrow$", "▽": "$\\searrow$", "◆": "$\\diamond$",
     ]
 
-    /// One line of text. Letters beyond Latin stay as they are: LuaLaTeX and XeLaTeX set them.
+    /// Escapes one line of text. Non-Latin letters stay as they are, because LuaLaTeX and XeLaTeX can typeset them.
     ///
     /// - Parameter isCode: whether apostrophes are upright, as in commands.
     static func escaped(_ text: String, isCode: Bool = false) -> String {
@@ -37,7 +37,7 @@ enum LaTeXText {
         return result
     }
 
-    /// A line for each text. A line break in a name would end its comment.
+    /// Returns one LaTeX comment for each text. Line breaks are removed, because they would end the comment.
     static func comments(_ texts: [String]) -> [String] {
         texts.map { "% " + $0.split(whereSeparator: \.isNewline).joined(separator: " ") }
     }
@@ -63,12 +63,12 @@ enum LaTeXText {
         ].reduce(opened) { $0.replacing($1.0, with: $1.1) }
     }
 
-    /// Numbers below zero have a minus instead of a hyphen.
+    /// Replaces the hyphen of negative numbers with a minus sign.
     static func withMinus(_ text: String) -> String {
         text.contains("-") ? text.replacing(#/(^|[ \[(])-(?=[0-9])/#) { "\($0.output.1)−" } : text
     }
 
-    /// What pdfLaTeX prints for letters that the default fonts of most papers lack.
+    /// The substitutes with which pdfLaTeX prints letters that the default fonts of most papers lack.
     private static let substitutes: [Unicode.Scalar: String] = {
         let greek = """
             alpha beta gamma delta varepsilon zeta eta theta iota kappa lambda mu nu xi circ pi rho varsigma sigma tau \
@@ -113,10 +113,10 @@ enum LaTeXText {
         return ([start] + definitions).joined(separator: "\n")
     }
 
-    /// Letters of a fixed-width word between which a line may break.
+    /// The number of letters after which a long word in fixed-width type may break.
     static let codeLetters = 16
 
-    /// Running text. Links lead to places in a web page, so none is left in print.
+    /// Renders running text. Links become plain text, because they lead to places in a web page.
     static func inline(_ spans: [Span]) -> String {
         spans.map { span in
             switch span {
@@ -134,8 +134,8 @@ enum LaTeXText {
 
     private static let lineLetters = 110
 
-    /// Lines for a `verbatim` environment, which nothing but its own end can leave. Commands go on in the next line
-    /// before an option, as a shell would read them.
+    /// Prepares text for a `verbatim` environment, so that it cannot end the environment. Long commands are continued on the
+    /// next line before an option, with a backslash as in a shell.
     static func verbatim(_ text: String) -> String {
         text.replacing("\\end{verbatim}", with: "\\end {verbatim}")
             .split(separator: "\n", omittingEmptySubsequences: false).map { broken(String($0)) }
@@ -147,7 +147,7 @@ enum LaTeXText {
         let options = line.split(separator: " --", omittingEmptySubsequences: false).enumerated().map {
             ($0 == 0 ? "" : "--") + $1
         }
-        // Many files are broken between them, but never inside of quotes.
+        // A long list of files is broken between the files, but never inside quotes.
         let parts = options.flatMap { option in
             option.count < lineLetters || option.contains("'")
                 ? [option] : option.split(separator: " ").map(String.init)

@@ -1,7 +1,7 @@
 import Files
 import Foundation
 
-/// Makes any text harmless in Markdown.
+/// Escapes text, code and link destinations for Markdown.
 enum MarkdownText {
     /// One line of plain text. A character gets a backslash only where it could be read as markup, so `a_b`, `[1, 2]`,
     /// `R & D` and `p < 0.001` stay as they are.
@@ -35,7 +35,7 @@ enum MarkdownText {
         return String(escaped)
     }
 
-    /// Bold text. Spaces at its ends stay outside: a fence next to a space is not a fence.
+    /// Makes text bold. Spaces at its ends stay outside the asterisks, because Markdown would otherwise ignore these.
     static func strong(_ text: String, also: String = "") -> String {
         let line = singleLine(text)
         guard let start = line.firstIndex(where: { $0 != " " }),
@@ -65,12 +65,13 @@ enum MarkdownText {
     private static let plainInPaths = CharacterSet(charactersIn: pathCharacters)
     private static let plainInAddresses = CharacterSet(charactersIn: pathCharacters + ":?&=#%@+")
 
-    /// An address, a relative path or a place in the page as a link destination: percent-encoded but for what those
-    /// are made of. Only web addresses keep a scheme.
+    /// Percent-encodes a web address, a relative path or an anchor for use as a link destination. Only web addresses keep a
+    /// scheme.
     static func destination(_ path: String) -> String {
         let scheme = ["https://", "http://", "#"].first { path.hasPrefix($0) } ?? ""
         let plain = scheme.isEmpty ? plainInPaths : plainInAddresses
-        // A section of another page of the report. A gallery has thousands of paths, and a regular expression is slow.
+        // Keep the anchor of a link to another report page. The quick check avoids a slow regular expression on thousands of
+        // paths.
         let section =
             path.containsASCII(anyOf: "#")
             ? path.firstMatch(of: #/\.(?:md|html)(#[a-z0-9_-]+)$/#)?.1 ?? "" : ""

@@ -4,7 +4,7 @@ package struct PageWidth: Sendable, Equatable {
     /// Whether it takes both columns of a paper that has two.
     let spansColumns: Bool
 
-    /// Of CVPR's style, which ICCV and WACV share.
+    /// The width of one column in CVPR's style, which ICCV and WACV share.
     package static let column = PageWidth(points: 237, spansColumns: false)
     package static let full = PageWidth(points: 496, spansColumns: true)
     package static let neurips = PageWidth(points: 397, spansColumns: false)
@@ -14,7 +14,7 @@ package struct PageWidth: Sendable, Equatable {
 
     package static let expected = "column, full, neurips, or a number of points from 150 to 1000"
 
-    /// nil unless the text is one of `expected`.
+    /// Parses a width. Returns nil unless the text has one of the forms in `expected`.
     package static func named(_ text: String) -> PageWidth? {
         if let known = ["column": column, "full": full, "neurips": neurips][text.lowercased()] {
             return known
@@ -32,7 +32,7 @@ package struct PageWidth: Sendable, Equatable {
     func environment(_ name: String) -> String { spansColumns ? name + "*" : name }
 }
 
-/// The widths of texts in Times, the font of those styles.
+/// Estimates the widths of texts in Times, the font of the paper styles in `PageWidth`.
 enum TimesWidth {
     private static let widths: [Character: Double] = {
         let classes: KeyValuePairs<String, Double> = [
@@ -47,7 +47,7 @@ enum TimesWidth {
         }
     }()
 
-    /// Digits take half an em, also in bold, and so do most small letters.
+    /// Returns the width of a text in ems. Digits take half an em, also in bold, and so do most small letters.
     static func ems(_ text: String, isBold: Bool = false) -> Double {
         text.reduce(0) { sum, character in
             let regular = widths[character] ?? ems(ofOther: character)

@@ -2,6 +2,7 @@ import Analysis
 import Foundation
 import Statistics
 
+/// Prints the confidence intervals in a table's cells, all in the same notation.
 extension Table {
     /// The confidence interval of a number, as it is printed.
     struct Margin: Sendable, Equatable {
@@ -30,7 +31,7 @@ extension Table {
             showsEnds = shift > max(step / 2, half * Self.toleratedShift)
         }
 
-        /// With the scale and rounding of a metric.
+        /// Formats an interval with the scale and rounding of a metric.
         init(_ interval: Interval, around value: Double, of metric: MetricInfo) {
             self.init(interval, around: value, step: pow(10, -Double(metric.decimals)) / metric.scale) {
                 NumberFormat.cell($0, of: metric)

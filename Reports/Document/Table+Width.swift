@@ -1,14 +1,16 @@
+/// Estimates the width of a table on GitHub, and transposes a table that is too wide.
 extension Table {
     /// The width of a README on GitHub, in pixels.
     private static let pageWidth = 830.0
 
-    /// With rows and columns exchanged, if it may be turned and then fits a page better. GitHub scrolls what is still too wide.
+    /// The table, transposed if it allows that, is too wide, and gets narrower by it. GitHub scrolls a table that is still too
+    /// wide.
     package var turnedToFit: Table {
         guard turnsToFit, !isPlain, narrowestWidth > Self.pageWidth else { return self }
         return transposed.narrowestWidth < narrowestWidth ? transposed : self
     }
 
-    /// With a row for each column but the first, whose cells become the titles.
+    /// The table with rows and columns exchanged. The cells of the first column become the column titles.
     private var transposed: Table {
         var table = self
         table.columns = [Column(columns[0].title)] + Table.numbers(rows.map(\.[0].plain))
@@ -69,7 +71,7 @@ enum TextWidth {
     /// The width in a fixed-width font, in characters.
     static func characters(_ text: String) -> Int { text.reduce(0) { $0 + (isWide($1) ? 2 : 1) } }
 
-    /// Emoji and the scripts of East Asia.
+    /// Whether a character takes two columns, as emoji and the scripts of East Asia do.
     private static func isWide(_ character: Character) -> Bool {
         guard !character.isASCII, let scalar = character.unicodeScalars.first else { return false }
         let ranges: [ClosedRange<UInt32>] = [

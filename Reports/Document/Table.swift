@@ -1,6 +1,10 @@
 import Analysis
 
 /// A table, independent of the output format.
+///
+/// Above the rows stands the caption: `title`, then `explanation`, then `weightsNote`. Below them stands `note`, which
+/// `standaloneNote` replaces if the table is printed outside its document. A plain table, as for a paper, also has
+/// `protocolNotes` and `setUpNotes`, which LaTeX prints as comments.
 package struct Table: Sendable, Equatable {
     package enum Alignment: Sendable, Equatable { case leading, centre, trailing }
 
@@ -17,12 +21,12 @@ package struct Table: Sendable, Equatable {
         package var alignment: Alignment
         /// A title over neighbouring columns, such as their test set.
         package var group: String?
-        /// For a table that has no room for the title.
+        /// A shorter title for a table that has no room for the full one.
         var shortTitle: String?
         /// The user's LaTeX for the title.
         var latex: String?
 
-        /// For formats with one row of titles.
+        /// The title preceded by its group, for formats with only one row of titles.
         var titleWithGroup: String { group.map { "\($0): \(title)" } ?? title }
 
         package init(_ title: String, _ alignment: Alignment = .leading) {
@@ -34,9 +38,9 @@ package struct Table: Sendable, Equatable {
     package struct Cell: Sendable, Equatable, ExpressibleByStringInterpolation {
         package var spans: [Span]
         package var emphasis: Emphasis
-        /// What stands behind the text, outside the emphasis.
+        /// The interval, count and marks that follow the text, outside the emphasis.
         var remarks: Remarks
-        /// Names the number to `i2vbench explain`: `runs/demo:1:summary:ConsistI2V/clipsim`.
+        /// The address of the number for `i2vbench explain`, such as `runs/demo:1:summary:ConsistI2V/clipsim`.
         package var address: String?
         /// The user's LaTeX for the spans.
         var latex: String?
@@ -66,9 +70,10 @@ package struct Table: Sendable, Equatable {
         }
     }
 
-    /// What stands behind a number. Formats with narrow columns set it smaller.
+    /// The interval, count and marks that follow a number. Formats with narrow columns print them smaller.
     struct Remarks: Sendable, Equatable {
-        /// Of the metric's networks; none for a metric without any. The caveats say what made the videos.
+        /// The kinds of weights of the metric's networks, if it has any. The generator's weights are stated in the caveats
+        /// instead.
         var weights: [Provenance] = []
         /// Whether a sign tells these weights from those of other numbers.
         var marksWeights = false
@@ -97,19 +102,19 @@ package struct Table: Sendable, Equatable {
         var end: RangeEnd
     }
 
-    /// What `--table` takes, and the name of its files in `tables/`. Tables with the same name share a file. Papers and scripts refer
+    /// The name for `--table` and for the files in `tables/`. Tables with the same name share a file. Papers and scripts refer
     /// to it, so it stays when a heading or caption is reworded.
     let name: String
     /// Whether Markdown exchanges rows and columns if the table is too wide.
     var turnsToFit = false
     /// Whether it is printed as in a paper, and never split.
     var isPlain = false
-    /// The room that it has in a paper; nil for the least that it needs.
+    /// The width that the table may take in a paper, or nil for the least that it needs.
     var width: PageWidth?
     var latexForms = LaTeXForms()
     /// The first sentence of the caption.
     package var title: [Span]
-    /// The rest, from the space on: says N and what the marks mean.
+    /// The rest of the caption, starting with a space. It states N and explains the marks.
     package var explanation: [Span]
     /// The caption's last sentence, if all numbers were made with demo or synthetic weights. Documents that say this
     /// themselves remove it.
@@ -117,22 +122,23 @@ package struct Table: Sendable, Equatable {
     /// The caption without its first sentence.
     var details: [Span] { explanation + (weightsNote.isEmpty ? [] : [.text(weightsNote)]) }
     package var caption: [Span] { title + details }
-    /// How many columns name a row; nil for the left-aligned ones that it begins with.
+    /// The number of columns that name a row. If it is nil, the leading left-aligned columns do.
     var keyColumns: Int?
     /// The data and weights behind each row. They are an extra column in CSV files, which have no caption.
     var rowSources: [String]?
     package var columns: [Column]
-    /// Each as long as `columns`.
+    /// The rows, each with one cell for every column.
     package var rows: [[Cell]]
-    /// Places of the rows that a new group begins with: formats that can, draw a rule above them.
+    /// The indices of the rows that begin a new group. Formats that can do so draw a rule above them.
     package var groupStarts: [Int]
-    /// Printed under the rows: what a reader must know of them, such as why some are not ranked.
+    /// The text below the rows, which says for example why some are not ranked.
     package var note: [Span]
     /// How the numbers of a plain table were made. LaTeX has these sentences as comments, and other formats after the note.
     var protocolNotes: [String] = []
     /// The videos, references and weights behind a plain table. Only LaTeX has these sentences, as comments.
     var setUpNotes: [String] = []
-    /// The note outside its document, with the caveats that earlier tables have stated there; nil if it is the same.
+    /// The note for use outside the document. It repeats the caveats that earlier tables state there, and is nil if `note`
+    /// serves.
     var standaloneNote: [Span]?
     /// The results that it shows, which decide its caveats.
     var scope = ResultScope()
@@ -198,7 +204,7 @@ extension Table {
         groupStarts.contains(row) && rows[row].count > 1 && rows[row].dropFirst().allSatisfy { $0 == "" }
     }
 
-    /// What bold and italic numbers are; nothing where none is.
+    /// Returns the sentence that explains bold, italic and underlined numbers, or an empty string if there are none.
     func legend(_ rule: Report.EmphasisRule) -> String {
         guard rows.joined().contains(where: { $0.emphasis != .none }) else { return "" }
         let hasRunnersUp = rows.joined().contains { $0.emphasis == .runnerUp }
@@ -245,7 +251,7 @@ extension Table {
         }.joined()
     }
 
-    /// With one notation for all intervals, and the meaning of all marks at the end of the caption.
+    /// Returns the table with one notation for all intervals, and with the meaning of all marks at the end of the caption.
     ///
     /// - Parameter rule: nil where the caption says itself what is bold.
     func explained(_ rule: Report.EmphasisRule?) -> Table {

@@ -1,6 +1,6 @@
 import Analysis
 
-/// The words for caveats, in all tables and captions.
+/// Turns caveats into the sentences that all tables and captions print.
 struct CaveatText {
     private let context: ReportContext
 
@@ -101,7 +101,8 @@ struct CaveatText {
 
     private func list(_ variants: [String]) -> String { Phrase.list(variants, atMost: 4, of: context.noun) }
 
-    /// Each sentence once. One that does not hold for all test sets names its own.
+    /// Merges the sentences of several test sets. A sentence that does not hold for all is prefixed with the names of its test
+    /// sets.
     static func merged(_ testSets: [TestSetSentences]) -> [String] {
         testSets.flatMap(\.sentences).uniqued().map { sentence in
             let names = testSets.filter { $0.sentences.contains(sentence) }.map { $0.name ?? "" }
@@ -110,8 +111,9 @@ struct CaveatText {
     }
 }
 
+/// The caveat sentences of one test set.
 struct TestSetSentences {
-    /// nil if there is only one test set.
+    /// The name of the test set, or nil if there is only one.
     var name: String?
     var sentences: [String]
 }

@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// The titles of metrics in tables and charts, with their arrows, units and scales.
 extension MetricInfo {
     /// `CLIPSIM ↑`
     var titleWithArrow: String { title + direction.arrow }
@@ -28,7 +29,8 @@ extension Direction {
 }
 
 extension [MetricInfo] {
-    /// In an order that does not depend on the user's, so that a further metric at the front of a plan changes no picture.
+    /// The metrics in a fixed order, the usual ones first. It ignores the user's order, so that adding a metric changes no
+    /// picture.
     var usualFirst: [MetricInfo] {
         func rank(_ metric: MetricInfo) -> Int { MetricInfo.usualIDs.firstIndex(of: metric.id) ?? .max }
         return sorted { (rank($0), $0.id) < (rank($1), $1.id) }

@@ -1,8 +1,8 @@
 import Analysis
 import Statistics
 
-/// The one caveat about motion. It says how much the videos move wherever a metric that rewards stillness has a winner, unless
-/// the winner was shown to move about as much as the loser, or more.
+/// The caveat that a lead may come from less motion. It states how much the videos move wherever a metric that rewards
+/// stillness has a winner, unless the winner was shown to move about as much as the loser, or more.
 struct MotionLine {
     /// A lead in a metric that rewards stillness.
     struct Win {
@@ -19,10 +19,10 @@ struct MotionLine {
 
         var metric: MetricInfo
         var contrast: VariantContrast
-        /// As the sentence names the two sides.
+        /// The names of the two sides in the sentence.
         var winner: String
         var loser: String
-        /// The finest metric first.
+        /// The tests of motion, the finest metric first.
         var motions: [Motion]
 
         var movesLess: Bool { motions.contains { $0.test.verdict == .lower } }
@@ -39,14 +39,14 @@ struct MotionLine {
         }
     }
 
-    /// Those whose winners may move less, the stillest first.
+    /// The wins whose winners may move less, the stillest first.
     let wins: [Win]
     /// The motion of the real clips, by the id of the metric.
     private let real: [String: Double]
 
     private static let mostPairs = 3
 
-    /// nil if no win needs the caveat.
+    /// Returns nil if no win needs the caveat.
     init?(_ all: [Win], real: [String: Double] = [:]) {
         wins = all.filter { $0.metric.rewardsStillness && !$0.movesEnough }.sorted { $0.share < $1.share }
         self.real = real
@@ -79,7 +79,7 @@ struct MotionLine {
 }
 
 extension PageTestSet {
-    /// For the leads behind its marks and some findings.
+    /// Returns the caveat about motion for the leads behind the table's marks and behind some findings.
     func motionLine(beside findings: [Finding] = []) -> MotionLine? {
         let marked = metrics.flatMap { metric in
             competitorIDs.compactMap { change(to: $0, in: metric) }.compactMap {
@@ -90,7 +90,7 @@ extension PageTestSet {
         return motionLine(of: leads.map { win(of: $0.contrast, in: $0.metric) })
     }
 
-    /// A plain table makes the best mean bold even without a significant lead.
+    /// The caveat about motion for a plain table, which makes the best mean bold even without a significant lead.
     var motionLineOfPlainTable: MotionLine? {
         let ofBold = metrics.flatMap { metric -> [MotionLine.Win] in
             guard let best = context.rankMarks(metric, category: nil).best else { return [] }

@@ -3,7 +3,7 @@ import Statistics
 
 /// Decides which values of one metric are bold, italic or underlined. All tables of means use it, so that they agree.
 struct RankMarks {
-    /// By the ids of the variants.
+    /// The emphasis of each marked value, by variant id.
     private var emphases: [String: Table.Emphasis] = [:]
     /// Ids of the variants that lack a mark only because they were not tested against the best.
     private(set) var untested: Set<String> = []
@@ -59,7 +59,7 @@ struct RankMarks {
 }
 
 extension Report {
-    /// What bold, italic and underlined numbers are.
+    /// The rule that decides which numbers are bold, italic or underlined.
     enum EmphasisRule {
         case best, ties
         /// The best value and the second best, whatever the tests say.
@@ -72,7 +72,7 @@ extension Report {
 extension Leaders {
     /// How a variant's number stands out in its row or column.
     ///
-    /// - Parameter printed: the number of a variant as it is printed: what reads like the best is marked like it.
+    /// - Parameter printed: returns a variant's number as it is printed. A number that reads like the best is marked like it.
     package func emphasis(
         _ variantID: String, _ bold: Report.Bold = .best, printed: (String) -> String? = { $0 }
     ) -> Table.Emphasis {

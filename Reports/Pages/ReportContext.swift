@@ -3,26 +3,25 @@ import Statistics
 
 /// A report with the names, counts and cells that all its pages share. It does not change after it is created.
 final class ReportContext {
-    /// With the names and the rounding that tables show.
+    /// The report with the names and the rounding that tables show.
     let report: Report
     let content: ReportContent
-    /// Drawn on first use; the terminal needs none.
+    /// The charts are drawn on first use, because the terminal needs none.
     private(set) lazy var charts = ChartSet(report)
     private(set) lazy var motionMetrics = report.motionMetrics
     let grid: ResultGrid
-    /// nil if no variant is hidden or moved.
+    /// The context with all variants, or nil if the selection hides or moves none.
     private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }
     /// Metrics that have a value somewhere.
     let scoredMetrics: [MetricInfo]
     /// Whether the report is about an ablation or a sweep of settings.
     let comparesVariants: Bool
-    /// By the ids of the variants.
     let variantsByID: [String: Variant]
-    /// By variant: the N of captions.
+    /// The number of videos that captions state as N, by variant id.
     private(set) var videoCounts: [String: Int] = [:]
-    /// By the ids of the metrics.
+    /// The end of its range at which a metric is saturated, by metric id.
     private var rangeEnds: [String: RangeEnd] = [:]
-    /// By metric and category. They are found on first use, because few tables mark categories.
+    /// The marks by metric id and category. They are found on first use, because few tables mark categories.
     private var knownRankMarks: [String: [String?: RankMarks]] = [:]
 
     var withAllVariants: ReportContext { whole ?? self }
@@ -85,20 +84,21 @@ final class ReportContext {
         return status == .current ? name : "\(name) (\(status.label))"
     }
 
-    /// What the report calls the things that it compares.
+    /// The word for the things that the report compares: `variant` or `model`.
     var noun: String { comparesVariants ? "variant" : "model" }
 
-    /// The same, or `checkpoint` or `setting` where that is what they are.
+    /// A more exact word than `noun` where there is one: `checkpoint` or `setting`.
     var rowNoun: String { comparesVariants ? FactorNames(content.variants, design).noun : noun }
 
-    /// The column with their names.
+    /// The column with the names of the variants.
     var variantColumn: Table.Column { .variants(comparesVariants ? "Variant" : "Model") }
 
     var videoMetrics: [MetricInfo] {
         scoredMetrics.filter { metric in !content.setValues.contains { $0.metric == metric.id } }
     }
 
-    /// For the scope of a table, which includes the metrics that have no column because they failed.
+    /// The ids of all per-video metrics, for the scope of a table. They include metrics that have no column because they
+    /// failed.
     var idsOfVideoMetrics: [String] {
         content.metrics.filter { $0.describesSets != true && content.largestSet(in: $0) == nil }.map(\.id)
     }
@@ -122,7 +122,7 @@ extension ReportContext {
     /// `N = 32 videos per model (32 samples in 8 categories, 1 seed)`.
     var countPhraseInFull: String {
         let count = content.testSet.categories.count
-        // Real videos have none.
+        // Real videos have no seeds.
         let seeds = Set(content.variants.map(\.seeds.count)).subtracting([0]).sorted()
         let facts: [String?] = [
             ([content].trialPhrase ?? CountText.text(content.testSet.samples, "sample"))
@@ -141,7 +141,7 @@ extension ReportContext {
     /// With more metrics than these, the page shows the main ones.
     private static let fewMetrics = 12
 
-    /// nil unless the variants are checkpoints of a training run.
+    /// The id of the last checkpoint, or nil unless the variants are checkpoints of a training run.
     var lastCheckpoint: String? {
         design.variedSettings.contains { $0.kind == .checkpoint } ? design.variants.last?.id : nil
     }
@@ -255,7 +255,7 @@ extension ReportContext {
         return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
     }
 
-    /// Any number of a variant in a metric: it leads to what its mean is made of.
+    /// Returns a cell for a number of a variant in a metric, with the address under which `explain` traces its mean.
     func number(
         _ text: String, _ metric: MetricInfo, _ variant: Variant, category: String? = nil
     ) -> Table.Cell {
@@ -281,7 +281,7 @@ extension ReportContext {
     /// Names a number to `i2vbench explain`; nil where no single run has it.
     func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ suffix: String = "") -> String?
     {
-        // A run of its own knows nothing of the samples that variants of other runs lack.
+        // `explain` reads a single run, which does not know the samples that variants of other runs lack.
         let isOfSeveral = content.sources != nil && grid.usesSharedSamples(variant.id, in: metric)
         guard !isOfSeveral || table == "videos", let source = content.source(of: variant, metric) else {
             return nil

@@ -1,6 +1,7 @@
 import Foundation
 
-/// The files of a folder that an export writes. Its record tells the files of a trial from those of full results.
+/// The files that an export is about to write. It tells from the folder's record whether they hold full results or only a
+/// trial.
 package struct ExportTarget {
     private let url: URL
     private let paths: [String]
@@ -13,7 +14,7 @@ package struct ExportTarget {
         origin = nil
     }
 
-    /// Single pages, tables or figures.
+    /// Creates the target for single pages, tables or figures.
     package init(_ paths: [String], in url: URL) {
         self.url = url
         self.paths = paths
@@ -37,7 +38,7 @@ package struct ExportTarget {
         }.map(folder.file)
     }
 
-    /// The next export of these files removes the mark.
+    /// Records that these files come from a trial. The next export of them removes the mark.
     package func markAsTrial() throws {
         let before = ReportFolder(url, origin: origin)
         guard before.subject == nil, before.hasReport else { return }

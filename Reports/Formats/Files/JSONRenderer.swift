@@ -10,21 +10,22 @@ package struct JSONRenderer: Sendable {
 
     package init() {}
 
+    /// The top-level object of `report.json`.
     package struct Record: Sendable, Codable, Equatable {
         package var format = "i2vbench.report"
         /// Raised when a field is removed or changes its meaning.
         package var formatVersion = 1
         package var content: ReportContent
-        /// Omitted unless the run has a stopping rule.
+        /// The summary of early stopping. It is omitted unless the run has a stopping rule.
         package var earlyStopping: EarlyStopping?
         package var aggregates: [Aggregate]
         package var comparisons: [Comparison]
         package var meanCurves: [MeanCurve]
         package var correlations: [MetricCorrelation]
         package var seedScatter: [SeedScatter]
-        /// Omitted for a report without videos.
+        /// The events in the videos. They are omitted for a report without videos.
         package var events: EventSummary?
-        /// Omitted if there are none.
+        /// The worst cases and the drift. Each is omitted if it is empty.
         package var worstCases: [WorstCase]?
         package var drift: [Drift]?
         package var bootstrap: Bootstrap
@@ -34,15 +35,16 @@ package struct JSONRenderer: Sendable {
         package var vbenchTotals: [VBenchTotals]?
         /// The Quality, Semantic and Total scores of VBench's leaderboard; omitted without most of their dimensions.
         package var vbenchScores: [VBenchScores]?
-        /// What the variants differ in, and the comparisons that follow from it; omitted if there are none.
+        /// The factors in which the variants differ, and the comparisons that follow from them. Each is omitted if it is empty.
         package var factors: [FactorRecord]?
         package var plannedComparisons: [Contrast]?
-        /// Those of them that remove a component, and the effects of a factorial ablation; omitted if there are none.
+        /// The planned comparisons that remove a component, and the effects of a factorial ablation. Each is omitted if it is
+        /// empty.
         package var contrasts: [Contrast]?
         package var effects: [FactorialEffect]?
-        /// What the first page asserts; nil in files of earlier versions.
+        /// The claims of the first page. Files of earlier versions lack them.
         package var claims: [Claim]?
-        /// Omitted if no video has one.
+        /// The defects of the videos. They are omitted if no video has one.
         package var defects: [FoundDefect]?
 
         private enum CodingKeys: String, CodingKey {
@@ -86,7 +88,7 @@ package struct JSONRenderer: Sendable {
 
     /// Everything but the values of single videos.
     ///
-    /// - Parameter page: that of the report, if it is built already.
+    /// - Parameter page: the report's first page, if it is built already.
     package func summary(of report: Report, page: FirstPage? = nil) -> Record {
         let planned = report.comparisons.contrasts
         let removals = planned.filter { $0.step.component != nil }
@@ -109,7 +111,7 @@ package struct JSONRenderer: Sendable {
     }
 }
 
-/// What the `report.json` of a folder says of the report itself.
+/// The provenance, pictures and metric ids of an existing report, read back from its `report.json`.
 package struct WrittenReport: Decodable {
     package var provenance: ReportContent.Provenance
     package var pictures: [ReportContent.Picture]
@@ -123,7 +125,7 @@ package struct WrittenReport: Decodable {
         private enum CodingKeys: String, CodingKey { case id }
     }
 
-    /// - Returns: nil where there is no such file.
+    /// Reads the `report.json` of a folder. Returns nil if it is missing or unreadable.
     package static func read(in folder: URL) -> WrittenReport? {
         struct Record: Decodable {
             var content: WrittenReport

@@ -6,7 +6,7 @@ import Foundation
 package enum OutputFormat: String, Sendable, CaseIterable {
     case markdown, latex, csv, json, html, svg, xlsx
 
-    /// With its full stop.
+    /// The file extension, including its dot.
     package var ending: String {
         switch self {
         case .markdown: ".md"
@@ -29,10 +29,10 @@ package struct OutputFile {
 
     package var nameWithoutEnding: String { url.lastPathComponent.withoutEnding }
 
-    /// Links that lead in a circle end here.
+    /// The most symbolic links that are followed, so that a cycle of links cannot hang the program.
     private static let mostLinks = 40
 
-    /// nil for a folder: one that exists, or a path without one of our endings.
+    /// Returns nil if the path means a folder: an existing folder, or a path without the extension of an `OutputFormat`.
     package init?(_ path: String) {
         let format = OutputFormat.allCases.first { path.lowercased().hasSuffix($0.ending) }
         guard let format, PathKind(at: path) != .folder else { return nil }
@@ -58,7 +58,7 @@ package struct OutputFile {
                 "\(path) becomes a folder, because --out writes no .\(ending) file; it writes \(endings)")
     }
 
-    /// A document without scores and pictures; nil for a format that cannot hold it.
+    /// Renders a document that has no scores or pictures. Returns nil for a format that cannot hold it.
     package func contents(of document: Document) throws -> String? {
         switch format {
         case .markdown: MarkdownRenderer().render(Document(document.unfolded))

@@ -2,14 +2,15 @@ import Analysis
 import Files
 import Foundation
 
-// The copies of images and videos, and the databases of a bundle. No update removes them unless it asks for that.
+// Manages the files that outlast a report: copies of images and videos, and the databases of a bundle. An update removes them
+// only if it explicitly asks for that.
 extension ReportFolder {
     /// Whether an experiment keeps its own report here.
     package var isOfResults: Bool { header.isResults == true }
 
     /// The names of the subfolders in which the last bundle has the reports of its test sets.
     package var bundledSubfolders: [String] {
-        // The record of a folder that was sent may name any path.
+        // The record is untrusted, because the folder may come from somebody else and name any path.
         get {
             (header.subfolders ?? []).filter { !$0.contains("/") && isInside($0 + "/report.md") && $0 != "." }
         }
@@ -29,7 +30,7 @@ extension ReportFolder {
         return hash(of: path) != written
     }
 
-    /// Removes the lasting files of this name, apart from those that have changed and those at some paths.
+    /// Removes the recorded files with this name, except for edited ones and those at the paths in `kept`.
     package func removeLasting(named name: String, except kept: [String]) throws {
         for path in entries.keys.sorted()
         where path.fileName == name && !kept.contains(path) && !hasChanged(path) {
@@ -48,7 +49,8 @@ extension ReportFolder {
         }
     }
 
-    /// A results folder needs no list, because its earlier experiments keep their images for good.
+    /// Records the announced copies of images and videos. A results folder records none, because it keeps the images of its
+    /// earlier experiments permanently.
     func recordCopies(announced paths: [String]) {
         guard !isOfResults else {
             entries = entries.filter { $0.value.group != .copies }

@@ -3,7 +3,7 @@ import Files
 import Foundation
 import Hashing
 
-// Keeps the files that a user has edited.
+// Protects the files that a user has edited: they are renamed or moved aside instead of being replaced.
 extension ReportFolder {
     static func isPicture(_ path: String) -> Bool {
         [".svg", ".png", ".gif"].contains(where: path.hasSuffix)
@@ -24,7 +24,7 @@ extension ReportFolder {
         note?(.routine("\(file(path).relativePath) was edited; that version is kept as \(copy)"))
     }
 
-    /// Without a hash, nothing tells whether the user has edited a file, or even written it.
+    /// Moves a file without a recorded hash into `replaced/`, because the user may have edited or even written it.
     private func setAsideUnproven(_ path: String) throws {
         let folder = "replaced"
         if !exists(folder) {
@@ -42,7 +42,7 @@ extension ReportFolder {
         recordAsKept(copy)
     }
 
-    /// Git can change the line endings of a text, which is no edit.
+    /// Returns the hashes of a text file with Unix and with Windows line endings. Git can change these, which is no edit.
     func hashesWithOtherLineEndings(of path: String) -> [String] {
         guard let text = try? String(contentsOf: file(path), encoding: .utf8) else { return [] }
         let unix = text.replacing("\r\n", with: "\n")
@@ -64,7 +64,8 @@ extension ReportFolder {
         }
     }
 
-    /// A picture that is named after its contents stays as it is. Any other may be replaced, so the page gets a copy of it.
+    /// Preserves the pictures of an edited page. A picture that is named after its hash is simply kept. Any other may be
+    /// replaced, so the page gets a copy of it.
     private func keepPictures(shownBy page: String) throws {
         let isLink = (try? FileManager.default.destinationOfSymbolicLink(atPath: file(page).path)) != nil
         guard !isLink, let original = try? String(contentsOf: file(page), encoding: .utf8) else { return }
@@ -93,7 +94,7 @@ extension ReportFolder {
         if text != original { try Report.write(text, to: file(page)) }
     }
 
-    /// The page of a sweep also shows pictures from the reports of its test sets.
+    /// Returns the pictures that the page of a sweep shows from the reports of its test sets.
     private func picturesOfSubfolders(in page: String) -> [String] {
         let paths = page.matches(of: #/\]\(([^()\s]+/assets/[^()\s/]+)\)/#).compactMap {
             $0.1.removingPercentEncoding
@@ -119,6 +120,7 @@ extension ReportFolder {
         }
     }
 
-    /// The record tells scans that the file is no sample. It has no hash, because the file is the user's.
+    /// Records a file that is never removed, so that scans do not take it for a sample. It has no hash, because it is the
+    /// user's.
     func recordAsKept(_ path: String) { entries[path] = Entry(path: path, group: .excerpts, isKept: true) }
 }

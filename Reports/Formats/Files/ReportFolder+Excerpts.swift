@@ -3,9 +3,9 @@ import Files
 import Foundation
 import Hashing
 
-// Single pages, tables and figures.
+// Writes excerpts into a folder. An excerpt is a single page, table or figure that is exported from a report.
 extension ReportFolder {
-    /// What has made the files that writing some excerpts would replace or remove.
+    /// Returns the plans or commands that wrote the files which writing these excerpts would replace or remove.
     package func origins(ofExcerpts names: [String]) -> [Origin] {
         let recordedPaths = current.filter(isOwn).map(\.path).sorted()
         return (names.flatMap(paths(ofExcerpt:)) + recordedPaths).filter(exists).compactMap {
@@ -17,10 +17,11 @@ extension ReportFolder {
         current.map(\.path).filter { $0.hasPrefix(name + ".") || $0.hasPrefix(name + "/") }.sorted()
     }
 
+    /// The outcome of writing some excerpts.
     package struct WrittenExcerpts {
         /// The paths of the files that are new or have other contents.
         package var changed: [String] = []
-        /// Those where a file of the user's is in the way.
+        /// The paths that were not written because the user has a file there.
         package var blocked: [String] = []
 
         /// `main.tex, frames/`. The images of a figure count as one.
@@ -71,7 +72,9 @@ extension ReportFolder {
         }
     }
 
-    /// - Parameter files: pictures come last, because an edited page keeps those that it has shown.
+    /// Writes the files that have changed, and reports what the update replaces or removes.
+    ///
+    /// - Parameter files: the files, with pictures last, because an edited page keeps the pictures that it has shown.
     private func write(_ files: [ExcerptFiles.File], sparing spared: [String]) throws -> WrittenExcerpts {
         let earlier = current.filter { exists($0.path) }.sorted { $0.path < $1.path }
         var written = WrittenExcerpts()
@@ -91,8 +94,9 @@ extension ReportFolder {
         return written
     }
 
-    /// A Markdown page and its pictures tell by themselves whether they were edited. That matters in a clone without the record,
-    /// and after Git has brought a newer page or changed the line endings.
+    /// Adds an exported Markdown page and its pictures to the record, using the hashes in the page's last line and in the
+    /// pictures' names. This detects edits in a clone without the record, and after Git has brought a newer page or changed the
+    /// line endings.
     private func adoptPage(_ name: String, replacedBy newPictures: [ExcerptFiles.File]) {
         guard name.lowercased().hasSuffix(".md"), let page = StandalonePage.Written(at: file(name)) else {
             return
@@ -121,7 +125,8 @@ extension ReportFolder {
         }
     }
 
-    /// Earlier versions recorded only the name of a plan. It is this plan if it has written some of the same files.
+    /// Assigns to this plan the entries that have only its name, as earlier versions recorded them, if one of them is among
+    /// `paths`.
     private func adoptEarlierRecord(ofPlanThatWrote paths: [String]) {
         guard let origin, paths.contains(where: { entries[$0]?.origin?.id == origin.name }) else { return }
         for entry in entries.values where entry.origin?.id == origin.name {
@@ -141,7 +146,7 @@ extension ReportFolder {
             let paths = group.map(\.path)
             let left = paths.filter { !renewed.contains($0) }
             guard let other = group[0].origin, !isOwn(group[0]) else {
-                // Of a figure that stays, only single images may go.
+                // Images in a subfolder are not mentioned, because a figure that stays may just lose single images.
                 let gone = left.filter { !$0.contains("/") }
                 if !gone.isEmpty {
                     note?(

@@ -34,11 +34,11 @@ package final class ReportFolder {
     struct Entry: Codable, Equatable {
         var path: String
         var group: Group
-        /// nil while the file is being written, and for files of versions that kept no record.
+        /// The hash of the file. It is nil while the file is being written, and for files of versions that kept no record.
         var sha256: String?
-        /// While it is being written: the hashes of its old and its new contents. Any other is an edit.
+        /// The hashes of the old and the new contents while the file is being written. Any other hash means an edit.
         var pending: [String]?
-        /// nil for the files of a report.
+        /// The plan or command that wrote an excerpt. It is nil for the files of a report.
         var origin: Origin?
         /// True for a file that is never removed: an edited one that was set aside, a picture that it shows, or a database.
         var isKept: Bool?
@@ -52,7 +52,7 @@ package final class ReportFolder {
         }
     }
 
-    /// What has asked for an excerpt. Several plans and commands can share a folder, and each removes only its own files.
+    /// The plan or command that wrote an excerpt. Several can share a folder, and each removes only its own files.
     package struct Origin: Codable, Equatable, Sendable {
         package var name: String
         /// The options that changed the plan.
@@ -70,7 +70,7 @@ package final class ReportFolder {
             self.options = options
         }
 
-        /// Plans in different folders often have the same name.
+        /// The plan's path if it is known, because plans in different folders often have the same name.
         var id: String { plan ?? name }
     }
 
@@ -187,15 +187,16 @@ package final class ReportFolder {
             path: file(taken).relativePath, reason: "it exists, and i2vbench did not write it")
     }
 
+    /// Whether a file exists that i2vbench has not recorded.
     func isForeign(_ path: String) -> Bool { entries[path] == nil && exists(path) }
 
-    /// Also true of a broken link.
+    /// Whether anything exists at a path, including a broken link.
     func exists(_ path: String) -> Bool {
         var status = stat()
         return lstat(file(path).path, &status) == 0
     }
 
-    /// That of a link covers its destination. nil if there is no readable file.
+    /// Returns the SHA-256 of a file, or of a link's destination path. Returns nil if the file cannot be read.
     func hash(of path: String) -> String? {
         if let destination = try? FileManager.default.destinationOfSymbolicLink(atPath: file(path).path) {
             return SHA256.hex(of: destination.utf8)
@@ -207,7 +208,7 @@ package final class ReportFolder {
     }
 }
 
-// Writing.
+// Writing and removing files.
 extension ReportFolder {
     /// Lets `body` write files, then removes those of `groups` that it has neither written nor kept.
     ///
@@ -270,7 +271,7 @@ extension ReportFolder {
         try make(path, in: group, expecting: SHA256.hex(of: bytes)) { try Report.write(bytes, to: $0) }
     }
 
-    /// The same, but a file that would not change keeps its date.
+    /// Writes a file unless it already has this text, so that an unchanged file keeps its date.
     package func writeIfChanged(_ text: String, as path: String, in group: Group) throws {
         try writeIfChanged(Array(text.utf8), as: path, in: group)
     }
@@ -304,7 +305,7 @@ extension ReportFolder {
         note?(.warning("\(file(path).relativePath) is not updated, because i2vbench did not write it"))
     }
 
-    /// The link is relative, so that it survives a move of the project.
+    /// Creates a symbolic link. It is relative, so that it survives a move of the project.
     package func link(_ path: String, to target: String, in group: Group) throws {
         if isForeign(path), FileManager.default.contentsEqual(atPath: file(path).path, andPath: target) {
             return
@@ -333,6 +334,7 @@ extension ReportFolder {
         renewed.insert(path)
     }
 
+    /// Ends an update: removes the files of `groups` that it has not renewed, and saves the record.
     private func finish(replacing groups: Set<Group>, subject: String?) throws {
         let written = Set(renewed.compactMap { entries[$0]?.group })
         let asked = Group.all(of: exports)
@@ -368,7 +370,7 @@ extension ReportFolder {
         while !folder.isEmpty, rmdir(file(folder).path) == 0 { folder = folder.parentFolder }
     }
 
-    /// A link to a folder must not lead a removal out of the report.
+    /// Whether a path really lies in this folder. A symbolic link to another folder must not let a removal escape the report.
     func isInside(_ path: String) -> Bool {
         let parent = file(path).deletingLastPathComponent().resolvingSymlinksInPath().path + "/"
         return parent.hasPrefix(url.resolvingSymlinksInPath().path + "/")

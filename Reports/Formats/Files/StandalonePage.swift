@@ -9,7 +9,7 @@ package struct StandalonePage {
     package private(set) var pictures: [ExcerptFiles.File] = []
 
     private static let markStart = "<!-- i2vbench report "
-    /// Of the hashes in the names of pictures, and in the last line of a page.
+    /// The number of hash digits in the names of pictures, and in the last line of a page.
     private static let hashLength = 12
 
     /// - Parameters:
@@ -30,7 +30,7 @@ package struct StandalonePage {
 
     package var markdown: String { MarkdownRenderer().render(document) }
 
-    /// With the pictures inside.
+    /// Returns the page as HTML, with the pictures embedded.
     package func html() throws -> String {
         let contents = Dictionary(uniqueKeysWithValues: pictures.map { ($0.path, Data($0.bytes)) })
         let renderer = try HTMLRenderer(title: document.title) { contents[$0] }
@@ -53,7 +53,7 @@ package struct StandalonePage {
         /// The files in `NAME-assets/` that it shows and that are named like ours.
         let pictures: [String]
 
-        /// nil unless the file has the mark of a page.
+        /// Returns nil unless the file has the mark of an exported page.
         init?(at file: URL) {
             guard let bytes = FileManager.default.contents(atPath: file.path) else { return nil }
             // Git may have changed the line endings.
@@ -70,7 +70,7 @@ package struct StandalonePage {
 }
 
 extension Document {
-    /// Links to other files of a report become their text.
+    /// The document with links to other files of the report replaced by their text.
     package var withoutLocalLinks: Document {
         func unlinked(_ span: Span) -> Span {
             switch span {

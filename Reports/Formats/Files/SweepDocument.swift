@@ -5,7 +5,7 @@ import Foundation
 package struct SweepDocument {
     package struct TestSet {
         package var name: String
-        /// nil for a test set that has not been run yet.
+        /// The test set's report, or nil if it has not been run yet.
         package var pages: ReportPages?
 
         package init(_ name: String, _ pages: ReportPages?) {
@@ -36,7 +36,7 @@ package struct SweepDocument {
     private let title: String
     private let parts: [Part]
     private let missing: [String]
-    /// By the name of a test set: the number of the paper's table that it fills.
+    /// The number of the paper's table that a test set fills, by test set name.
     private let paperTables: [String: Int]
     /// False for a copy of the report in a folder without `table-N.md`.
     package var isBesidePaperTables = true
@@ -44,7 +44,7 @@ package struct SweepDocument {
     private let variants: [Variant]
     private let design: Design
 
-    /// With more values for a variant, the table gets a row for each test set and variant.
+    /// The most columns of values. With more, the table gets a row for each test set and variant instead.
     private static let mostColumns = 8
 
     package init(
@@ -69,7 +69,7 @@ package struct SweepDocument {
 
     private var hasOneTestSet: Bool { parts.count + missing.count == 1 }
 
-    /// nil if no test set has been run yet.
+    /// The first page, or nil if no test set has been run yet.
     package var page: FirstPage? {
         guard !parts.isEmpty else { return nil }
         if hasOneTestSet { return parts[0].pages.firstPage }

@@ -20,7 +20,7 @@ struct UnrecordedReport {
         }
     }
 
-    /// The report of a test set may be in a subfolder of the one with the database.
+    /// Whether this folder or its parent has a database. The report of a test set may be in a subfolder of the results folder.
     private var isOfResults: Bool {
         ["", ".."].contains { names(in: $0).contains { $0.hasSuffix(".sqlite") } }
     }

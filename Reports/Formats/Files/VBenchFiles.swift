@@ -49,9 +49,9 @@ package struct VBenchFiles: Sendable {
     private struct Export {
         let variant: Variant
         let mode: VBenchDimension.Mode
-        /// Path without an ending.
+        /// The path of its files, without their endings.
         let stem: String
-        /// In the order of `dimensions`.
+        /// The values of each dimension, in the order of `dimensions`.
         let values: [(dimension: String, values: VBenchValues)]
     }
 
@@ -67,7 +67,7 @@ package struct VBenchFiles: Sendable {
         return report.content.variants.enumerated().flatMap { index, variant in
             zip(modes, metrics).compactMap { mode, metrics -> Export? in
                 let values = metrics.compactMap { name, metric in
-                    // Of all videos, also where tables leave out samples that other variants lack.
+                    // All videos are exported, even if the tables exclude samples that other variants lack.
                     let scores = metric.map { report.aggregates.all(variant.id, $0) } ?? []
                     return VBenchValues(scores, hasVBenchPrompts: report.content.hasVBenchPrompts).map {
                         (name, $0)
@@ -179,7 +179,7 @@ package struct VBenchFiles: Sendable {
         return try CanonicalJSON.text(found, .readable) + "\n"
     }
 
-    /// What VBench writes of a video, which differs between dimensions.
+    /// Returns VBench's entry for one video. Its fields differ between dimensions.
     private func result(_ video: VBenchValues.Video, _ dimension: String) -> JSONObject {
         let (score, value) = (video.score, video.value)
         let terms = Double(score.terms ?? 1)

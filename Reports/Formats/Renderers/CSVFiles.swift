@@ -16,7 +16,7 @@ package struct CSVRenderer: Sendable {
     /// Rows in the order of the report's variants and metrics, then by sample and seed.
     package func render(_ content: ReportContent) -> String { render(all: [content]) }
 
-    /// One test set after another.
+    /// Renders several test sets one after another, under one header.
     package func render(all contents: [ReportContent]) -> String {
         CSVText.lines([Self.columns] + contents.flatMap(rows))
     }
@@ -49,6 +49,7 @@ package struct CSVRenderer: Sendable {
     }
 }
 
+/// Writes printed tables, and the means of a report, as CSV files.
 package struct TablesCSV: Sendable {
     package init() {}
 

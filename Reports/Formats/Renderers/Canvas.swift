@@ -1,6 +1,6 @@
 import Analysis
 
-/// How to read a chart: a line below its title, or sentences in a paper's caption.
+/// The text that explains a chart, as a line below its title and as sentences for a paper's caption.
 struct ChartSubtitle {
     let line: String
     let sentences: [String]
@@ -24,7 +24,7 @@ protocol Drawing: Sendable {
     /// The comparisons that it shows; nil if any two variants can be compared in it.
     var contrasts: [VariantContrast]? { get }
 
-    /// The first `Canvas.titleHeight` pixels stay empty.
+    /// Lays out the chart. The top `Canvas.titleHeight` pixels stay empty for the title.
     func draw(width: Double) -> Canvas
 }
 
@@ -41,7 +41,7 @@ struct Canvas {
 
     enum TextStyle: String { case label, muted, value, strong }
 
-    /// The numbers are those of series.
+    /// The style of a line. The associated numbers are indices of series, which choose the colour.
     enum Stroke {
         case grid, axis, leader, front
         case thin(Int)
@@ -52,14 +52,14 @@ struct Canvas {
     /// The eight series differ in their markers, so that they can be told apart in grey.
     struct Marker {
         var shape: Int
-        /// nil for grey.
+        /// The index of the colour, or nil for grey.
         var colour: Int?
         var centre: Point
         var radius: Double
 
         var isOpen: Bool { shape % 8 >= 4 }
 
-        /// nil for a circle.
+        /// The corners of the shape, or nil for a circle.
         var corners: [Point]? {
             let offsets: [Point]
             switch shape % 8 {
@@ -142,7 +142,7 @@ struct Canvas {
         marker(shape: series + series / ChartStyle.light.count, colour: series, x: x, y: y, radius: radius)
     }
 
-    /// A missing value has no position.
+    /// Adds an element unless a coordinate is not finite, as that of a missing value is.
     private mutating func add(_ element: Element, at points: [Point]) {
         guard !points.isEmpty, points.allSatisfy({ $0.x.isFinite && $0.y.isFinite }) else { return }
         elements.append(element)

@@ -14,12 +14,12 @@ enum ChartStyle {
 
     static let lineHeight = 15.0
 
-    /// A name in lines of at most `limit` characters, broken at spaces and behind punctuation, or anywhere where a
-    /// piece has neither; such pieces are shorter, because solid text is wider. Nothing is left out.
+    /// Wraps a name into lines of at most `limit` characters, at spaces and after punctuation. A piece without either is cut
+    /// anywhere, into shorter lines, because solid text is wider. No character is omitted.
     static func wrapped(_ text: String, to limit: Int) -> [String] {
         var lines: [String] = []
         var rest = text.trimmingSpaces
-        // The arrow of a metric may overhang, so that it never has a line of its own.
+        // A metric's arrow may exceed the limit, so that it never stands alone on a line.
         let arrow = text.hasSuffix(" ↑") || text.hasSuffix(" ↓") ? 2 : 0
         while rest.count - arrow > limit {
             let window = Array(rest.prefix(limit + 1))

@@ -39,7 +39,7 @@ package struct LaTeXRenderer: DocumentRenderer {
     /// A table or a figure with its caption.
     struct Float {
         var text: String
-        /// Says that it does not fit, and what to do.
+        /// A message if the float does not fit, with advice.
         var warning: String?
     }
 
@@ -93,7 +93,7 @@ package struct LaTeXRenderer: DocumentRenderer {
         }
     }
 
-    /// A picture that is not beside the file leaves its name.
+    /// Includes a PNG picture, or prints its name if the file is missing. A chart becomes a comment.
     private func figure(_ path: String, _ caption: [Span]) -> String {
         guard path.hasSuffix(".png") else { return "% chart: \(path)" }
         let file = "\\detokenize{\(path)}"

@@ -1,20 +1,21 @@
-/// A table in LaTeX, which needs `booktabs` alone. The first sentence of the caption stands above it, the rest below.
-/// Prose breaks, headings are as narrow as their numbers; columns that do not fit beside each other stand below, and long
-/// tables go on in further ones.
+/// A table of a report in LaTeX. It needs only `booktabs`.
+///
+/// The first sentence of the caption stands above the table, and the rest below. Long text wraps, and headings are wrapped to
+/// the width of their numbers. Columns that do not fit continue in a tabular below, and long tables continue in further floats.
 struct LaTeXTable {
     private let table: Table
     private let columns: [Column]
 
-    /// Begins a table to `\input`. It is a signature that never changes: an earlier report's files are known by it.
+    /// The first words of a table file. They must never change, because they identify the files of earlier reports.
     static let mark = "% Made by i2vbench;"
 
     private static let pageRows = 40
     /// Width of the text of LaTeX's `article`, in points.
     private static let textWidth = 345.0
-    /// Most points of a table. Unless it is told its room, it may reach a little into the margins of an article with one
-    /// column; those with two have that much room, and our own article has more.
+    /// The maximum width in points. Unless the table has a width, it may reach a little into the margins of a one-column
+    /// article. Two-column papers have that much room, and our own article has more.
     private let widest: Double
-    /// Names a file to `\input`; nil for a table that stands in its place in our article.
+    /// The label of a table file for `\input`, or nil for a table inside `report.tex`.
     private let label: String?
 
     init(_ table: Table, label: String?) {
@@ -63,7 +64,7 @@ struct LaTeXTable {
 
     private struct Size {
         var command: String
-        /// Points of an em, and on either side of a column.
+        /// The size of an em, and the space on either side of a column, in points.
         var em, gap: Double
 
         static let all = [
@@ -74,15 +75,15 @@ struct LaTeXTable {
 
     private struct Column {
         var alignment: String
-        /// Lines of the heading: those of numbers are as narrow as the numbers.
+        /// The lines of the heading. Above numbers, it is wrapped to their width.
         var heading: [String]
-        /// Letters of the longest cell.
+        /// The number of letters in the longest cell.
         var letters: Int
-        /// Ems of the widest line.
+        /// The width of the widest line, in ems.
         var width: Double
-        /// Ems of the widest text without its remarks, for a column whose text breaks.
+        /// The width of the widest text without its remarks, in ems. It is nil unless the column's text wraps.
         var text: Double?
-        /// Ems of its longest word, which cannot break.
+        /// The width of the longest word, which cannot break, in ems.
         var word = 0.0
 
         /// Most letters of a cell of text that stays on one line.
@@ -147,14 +148,15 @@ struct LaTeXTable {
         }
     }
 
-    /// Points that some columns take.
+    /// Returns the width of some columns, in points.
     private func width(_ indices: [Int], at size: Size) -> Double {
         indices.reduce(-2 * size.gap) {
             $0 + (room($1, at: size) ?? columns[$1].width * size.em) + 2 * size.gap
         }
     }
 
-    /// Points for a column whose text breaks: its share of what others leave of the page, at most what a line takes.
+    /// Returns the width in points of a column whose text wraps, or nil for any other. It gets its share of the width that the
+    /// other columns leave, and at most what one line needs.
     private func room(_ column: Int, at size: Size) -> Double? {
         guard let text = columns[column].text else { return nil }
         let taken = columns.reduce(0) { $0 + ($1.text == nil ? $1.width * size.em : 0) + 2 * size.gap }
@@ -163,8 +165,8 @@ struct LaTeXTable {
         return max(columns[column].word * size.em, min(text * size.em, max(share, 0.3 * Self.textWidth)))
     }
 
-    /// For every page its tables: columns in groups that fit its width, each with those that name the rows, and as many
-    /// rows as fit its height.
+    /// Splits the table into pages, and returns the tabulars of each. Columns are divided into groups that fit the width, and
+    /// each group repeats the columns that name the rows.
     private func parts(at size: Size) -> [[String]] {
         let names = Array(columns.indices.prefix { table.columns[$0].alignment == .leading })
         var groups = [names]
@@ -175,7 +177,7 @@ struct LaTeXTable {
             }
             groups[groups.count - 1].append(column)
         }
-        /// Lines of a row whose text breaks.
+        /// The number of lines of each row after wrapping.
         let heights = table.rows.map { row in
             columns.indices.reduce(1) { most, column in
                 guard let room = room(column, at: size) else { return most }
@@ -199,7 +201,7 @@ struct LaTeXTable {
 
     // MARK: - Text
 
-    /// Centred, so that what is a little wider than the text keeps to its middle.
+    /// Renders some rows and columns. The tabular is centred, so that one a little wider than the text overhangs evenly.
     private func tabular(_ indices: [Int], _ rows: Range<Int>, at size: Size) -> String {
         let specification = indices.map { column in
             room(column, at: size).map { "p{\(Int($0.rounded(.up)))pt}" } ?? columns[column].alignment
@@ -215,7 +217,7 @@ struct LaTeXTable {
                 table.isTitle(row)
                 ? ["\\multicolumn{\(indices.count)}{@{}l@{}}{\(Self.cell(table.rows[row][0]))}"]
                 : indices.map { column in
-                    // The last column cannot say that its lines are not stretched.
+                    // `\raggedright` would break the `\\` that follows the last column.
                     let isRagged = columns[column].text != nil && column != indices.last
                     return (isRagged ? "\\raggedright " : "") + Self.cell(table.rows[row][column])
                 }
@@ -236,7 +238,7 @@ struct LaTeXTable {
     static func cell(_ cell: Table.Cell) -> String {
         let text = cell.latex ?? LaTeXText.inline(cell.spans.map(withMinus))
         let (remarks, margin) = (cell.remarks, cell.remarks.margin)
-        // Intervals are set as an index.
+        // Intervals are set as subscripts.
         let spread = margin.map {
             $0.showsEnds ? "$_{[\($0.lower),\\,\($0.upper)]}$" : "$_{\\pm \($0.halfWidth)}$"
         }

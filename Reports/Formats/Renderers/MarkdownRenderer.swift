@@ -3,7 +3,7 @@
 /// Links to places in the same page are printed as text, because they would lead nowhere once a table is pasted elsewhere.
 package struct MarkdownRenderer: DocumentRenderer {
     package let fileName = "report.md"
-    /// Everything that the first page leaves out.
+    /// The name of the page with everything that the first page omits.
     package static let detailsFileName = "details.md"
     private let turnsTables: Bool
 

@@ -2,16 +2,17 @@ import Analysis
 
 /// A table as papers print it: one `tabular` with `booktabs` rules, in the largest type that fits.
 struct PlainLaTeXTable {
+    /// A font size and spacing with which the table may be typeset.
     private struct Layout {
-        /// Of the type, in points.
+        /// The font size, in points.
         var size: Double
-        /// On either side of a column, in points.
+        /// The space on either side of a column, in points.
         var gap: Double
         var hasShortTitles: Bool
         /// The most lines of a heading.
         var lines = Int.max
 
-        /// From the most generous to the most compact.
+        /// The layouts to try, from the most generous to the most compact.
         static let all: [Layout] = [
             Layout(size: 9, gap: 6, hasShortTitles: false), Layout(size: 9, gap: 4, hasShortTitles: false),
             Layout(size: 8, gap: 4, hasShortTitles: false), Layout(size: 8, gap: 3, hasShortTitles: false),
@@ -29,7 +30,7 @@ struct PlainLaTeXTable {
     private let table: Table
     private let label: String
     private var groups: [Group] = []
-    /// By column of numbers, and row.
+    /// The paddings that align the numbers, by column index and row index.
     private var paddings: [Int: [Padding]] = [:]
 
     /// The size of intervals and counts, in points.
@@ -224,7 +225,7 @@ struct PlainLaTeXTable {
     private struct Padding {
         var before = ""
         var after = ""
-        /// Follows in small type.
+        /// The invisible text that follows in small type.
         var remarks = ""
     }
 

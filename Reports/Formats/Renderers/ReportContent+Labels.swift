@@ -1,5 +1,6 @@
 import Analysis
 
+/// The phrases with which pages and captions name the data and the weights behind a report.
 extension ReportContent {
     /// The kinds of weights behind the videos and scores.
     var usedWeights: [Records.Provenance?] {
@@ -38,7 +39,7 @@ extension ReportContent {
             + metrics.filter { $0.weights == kind }.map(\.title)
     }
 
-    /// Follows N: `, from the categories animals and vehicles only`. It is empty for a whole test set.
+    /// The phrase that follows N, such as `, from the categories animals and vehicles only`. It is empty for a whole test set.
     var subsetPhrase: String {
         guard !chosenCategories.isEmpty else { return "" }
         return

@@ -6,7 +6,7 @@ struct Scale {
     let lower: Double
     let upper: Double
     let step: Double
-    /// Pixels of the two ends.
+    /// The positions of the two ends, in pixels.
     let start: Double
     let end: Double
 

@@ -13,7 +13,7 @@ enum TikZRenderer {
         (width.points / pointsPerPixel + leftMargin + rightMargin).rounded()
     }
 
-    /// In points.
+    /// Returns the height of a chart without its title, in points.
     static func height(of drawing: any Drawing, width: PageWidth) -> Double {
         (drawing.draw(width: pixels(for: width)).height - Canvas.titleHeight) * pointsPerPixel
     }

@@ -3,10 +3,10 @@ import Files
 import Foundation
 import Statistics
 
-/// `scores.xlsx`: the results for a spreadsheet, in which letters, numbers and names such as `=SUM(A1:A9)` are what they
-/// are in every language. Programs read the CSV files.
+/// Writes `scores.xlsx`, the results for a spreadsheet. Unlike CSV, it keeps non-ASCII letters, numbers and names such as
+/// `=SUM(A1:A9)` intact in every locale. Programs should read the CSV files.
 ///
-/// Source: ECMA-376, the parts that a workbook cannot do without, in a zip file.
+/// Source: ECMA-376. The ZIP file has only the parts that a workbook requires.
 struct Workbook {
     let fileName = "scores.xlsx"
 
@@ -55,7 +55,7 @@ struct Workbook {
             })
     }
 
-    /// Rows of a sheet; programs read little more than a million.
+    /// The most rows of one sheet. Spreadsheet programs read little more than a million.
     private static let mostRows = 1_000_000
 
     private mutating func add(_ title: String, _ header: [String], _ rows: [[Cell]]) {

@@ -2,7 +2,7 @@
 struct CategoryChart: Drawing {
     struct Row {
         var title: String
-        /// One for each series; nil where there is no value.
+        /// One value for each series, or nil where it is missing.
         var values: [Double?]
         /// Set apart from the rows before it.
         var isTotal = false
@@ -12,7 +12,7 @@ struct CategoryChart: Drawing {
     var subtitle: ChartSubtitle
     var axisTitle: String
     var description: String
-    /// Empty for the models that the chart does not show.
+    /// The names of the models. A name is empty if the chart does not show that model.
     var series: [String]
     var rows: [Row]
     var variants: [String]?

@@ -3,14 +3,14 @@ import Statistics
 
 /// A finished SVG chart.
 package struct Chart: Sendable, Equatable {
-    /// Relative to the folder of the report.
+    /// The path of the SVG file, relative to the folder of the report.
     package var path: String
     package var svg: String
     /// Alternative text.
     package var description: String
     /// Printed below the picture; empty where the picture says it all.
     package var caption: String
-    /// For other widths and formats.
+    /// The drawing, from which other widths and formats are rendered.
     let drawing: any Drawing
 
     init(_ drawing: any Drawing, path: String, caption: String = "") {
@@ -30,7 +30,7 @@ package struct Chart: Sendable, Equatable {
 
 /// The charts of the details.
 struct ChartSet {
-    /// Of a report without videos, which has no drift.
+    /// The per-frame curves of a report without videos, which has no drift charts.
     private(set) var curves: [Chart] = []
     private(set) var drifts: [Chart] = []
     /// Each metric over the factors, then motion against consistency.
@@ -53,7 +53,7 @@ struct ChartSet {
             metrics.contains { $0.id == measure.metric.id }
         }
         drifts = measures.compactMap { overTime($0) }
-        // Motion is beside every other measure.
+        // Every drift chart includes motion, so motion gets a separate chart only if there is no other.
         if drifts.isEmpty { drifts = [overTime(.motion)].compactMap(\.self) }
     }
 
@@ -80,12 +80,12 @@ struct ChartSet {
         return Chart(curve, path: names.path("\(prefix)-\(metric.id)"))
     }
 
-    /// Marks what was made with weights that say nothing about a published model.
+    /// Returns a label such as `demo weights` if some of the weights say nothing about a published model.
     static func labels(_ weights: [Provenance?]) -> [String] {
         Provenance.warning(weights).map { [$0.words] } ?? []
     }
 
-    /// - Parameter curves: of one kind, a variant each.
+    /// - Parameter curves: curves with the same id, one for each variant.
     private mutating func overFrames(_ curves: [MeanCurve]) -> Chart {
         let content = report.content
         let first = curves[0]
@@ -99,7 +99,7 @@ struct ChartSet {
 }
 
 extension ReportContext {
-    /// Those that only `--figure` draws: all differences at a glance, and each metric by category.
+    /// The charts that only `--figure` draws: an overview of all differences, and each metric by category.
     var chartsOnRequest: [Chart] {
         var names = FileNames()
         var charts: [Chart] = []
@@ -137,6 +137,7 @@ extension ReportContext {
     }
 }
 
+/// Gives each chart a unique path in `assets/`.
 struct FileNames {
     private var taken: Set<String> = []
 

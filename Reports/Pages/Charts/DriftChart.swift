@@ -4,7 +4,7 @@ import Statistics
 /// Curves along the video: a measure over seconds with its confidence band, and the motion of the same models beside it.
 struct DriftChart: Drawing {
     private struct Point {
-        /// In seconds, or the number of a frame.
+        /// The time in seconds, or the number of a frame.
         var time: Double
         var mean: Double
         var interval: Interval?
@@ -81,9 +81,9 @@ struct DriftChart: Drawing {
         }
     }
 
-    /// For curves that come without their videos. They have no frame rate, so they are drawn over frames.
+    /// Creates the chart for curves that come without their videos. They have no frame rate, so they are drawn over frames.
     ///
-    /// - Parameter curves: of one kind, a model each.
+    /// - Parameter curves: curves with the same id, one for each model.
     init(_ curves: [MeanCurve], _ content: ReportContent, labels: [String]) {
         let lines = curves.map { curve in
             let points = curve.values.enumerated().compactMap { index, value in

@@ -41,7 +41,8 @@ private struct Slice {
 }
 
 extension Factor {
-    /// The step of a training's final checkpoint is not recorded, so it is drawn one average interval after the others.
+    /// The position of each level. The step of a final checkpoint is not recorded, so it is drawn one average interval after
+    /// the others.
     fileprivate var positionsOnAxis: [Double] {
         let numbers = levels.compactMap(\.number)
         let last = numbers.last ?? 0

@@ -11,7 +11,7 @@ struct IntervalChart: Drawing {
         var text: String
         /// Colours the point. A difference that was not tested has none, and shows only its text.
         var verdict: Verdict?
-        /// Of equivalence.
+        /// The equivalence margin.
         var margin: Double?
 
         fileprivate var ends: [Double] { [interval?.lower ?? value, interval?.upper ?? value] }
@@ -21,9 +21,9 @@ struct IntervalChart: Drawing {
     var subtitle: ChartSubtitle
     var rows: [String]
     var panels: [String]
-    /// By row and panel.
+    /// The points, by row and panel.
     var points: [[Point?]]
-    /// By panel.
+    /// The comparison that each panel shows.
     var comparisons: [VariantContrast]
 
     var contrasts: [VariantContrast]? { comparisons }
@@ -117,7 +117,7 @@ struct IntervalChart: Drawing {
         var text: String
         var style: Style?
         var x = 0.0
-        /// Below the panels.
+        /// The distance below the panels.
         var y = 0.0
     }
 

@@ -1,6 +1,6 @@
 /// The names of the series in rows above a chart, wrapped where needed.
 struct Legend {
-    /// What stands before a name.
+    /// The kind of marker that stands before a name.
     enum Key { case series, colour, shape }
 
     private struct Entry {
@@ -14,7 +14,7 @@ struct Legend {
     private var entries: [Entry] = []
     private(set) var bottom: Double
 
-    /// - Parameter titles: of all series, in the order of their colours; empty for those that the chart does not show.
+    /// - Parameter titles: the names of all series, in the order of their colours. A name is empty if its series is not shown.
     init(_ titles: [String], _ key: Key = .series, below top: Double = Canvas.titleHeight, width: Double) {
         self.key = key
         let left = 20.0

@@ -1,4 +1,4 @@
-/// A plot of lines or points below what they stand for.
+/// The frame of a line or scatter plot: its legends at the top, and its axes below them.
 struct LinePlot {
     let left = 66.0
     let right: Double

@@ -1,8 +1,8 @@
-/// Points of two quantities, those that no other beats joined by a line. Colour and marker tell two settings apart.
+/// A scatter plot of two quantities, with a line through the Pareto front. Colour and marker show the levels of two settings.
 struct ScatterChart: Drawing {
     struct Point {
         var name: String
-        /// Place among the colours and among the markers.
+        /// The indices of the point's colour and marker.
         var colour: Int
         var shape: Int
         var x: Double
@@ -14,9 +14,9 @@ struct ScatterChart: Drawing {
     var horizontalTitle: String
     var verticalTitle: String
     var description: String
-    /// Those that are numbers are drawn.
+    /// The points. Those with a coordinate that is not a number are not drawn.
     var points: [Point]
-    /// Places of the points on the line, in its order.
+    /// The indices of the points on the Pareto front, in the order of the line.
     var front: [Int]
     var colours: [String]
     var shapes: [String]
@@ -49,7 +49,7 @@ struct ScatterChart: Drawing {
         return plot.canvas
     }
 
-    /// Points are named beside them, above or below where names would meet.
+    /// Labels the points of the front. A label moves up or down where it would overlap another.
     private func drawNames(_ positions: [(x: Double, y: Double)], on canvas: inout Canvas) {
         var taken: [(left: Double, right: Double, y: Double)] = []
         for index in front {

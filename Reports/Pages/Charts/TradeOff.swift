@@ -13,7 +13,7 @@ struct TradeOff {
     private let motion: MetricInfo
     let consistency: MetricInfo
     private let entries: [Entry]
-    /// Places of the entries that no other beats in both, by rising motion.
+    /// The indices of the entries that no other beats in both metrics, by rising motion.
     private let front: [Int]
 
     /// The metrics that say how much moves, the finest first.
@@ -27,7 +27,7 @@ struct TradeOff {
         "temporal_flickering",
     ]
 
-    /// The metrics that say how well the picture keeps together.
+    /// Returns the metrics of consistency, the preferred ones first.
     static func consistencyMetrics(among metrics: [MetricInfo]) -> [MetricInfo] {
         func rank(_ metric: MetricInfo) -> Int {
             preferredConsistency.firstIndex(of: metric.id) ?? .max
@@ -43,7 +43,8 @@ struct TradeOff {
         return hasBothAxes && design.factors.contains { $0.kind == .setting }
     }
 
-    /// One for each of the first two consistency metrics with values; none unless a setting varies and motion was measured.
+    /// Returns a trade-off for each of the first two consistency metrics with values. There is none unless a setting varies and
+    /// motion was measured.
     static func all(in report: Report) -> [TradeOff] {
         let design = report.design
         let variants = report.content.variants.filter { design.variant($0.id)?.levels.isEmpty == false }

@@ -1,13 +1,13 @@
 import Analysis
 import Statistics
 
-/// What a co-author needs to know about two experiments whose shared videos are identical: a paired comparison of these would
-/// show only zeros, although the table may have changed.
+/// Compares two experiments whose shared videos are identical. A paired comparison would show only zeros, so this prints what
+/// has changed in the plan, the main table before and after, and the verdicts that have changed.
 package struct LookingBack {
     package struct TestSet {
-        /// nil outside of a sweep.
+        /// The name of the test set, or nil outside a sweep.
         var name: String?
-        /// nil for a test set that was added.
+        /// The earlier report, or nil for a test set that was added.
         var before: Report?
         var after: Report
         var changes: [RunChange]
@@ -99,7 +99,7 @@ package struct LookingBack {
         return found
     }
 
-    /// As the legend of the main table has them.
+    /// Returns a verdict in the words of the main table's legend.
     private static func words(for test: Assessment?) -> String {
         if test?.isIdentical == true { return "identical videos" }
         guard let test, test.isTested else { return "not tested" }

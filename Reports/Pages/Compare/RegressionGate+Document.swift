@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// Presents the result of the regression gate as a document.
 extension RegressionGate {
     /// The conclusion and a table for each pair of models, short enough for a pull request.
     package var document: Document {

@@ -1,13 +1,14 @@
 import Analysis
 import Statistics
 
+/// The caveats and display names for a comparison of two runs.
 extension RunComparison {
     /// The pair under the names that are shown. Built-in models are stored under the name of the published one.
     package func shown(_ pair: Pair) -> Pair {
         Pair(variantID: run.shownName(pair.variantID), baseline: baselineRun.shownName(pair.baseline))
     }
 
-    /// What either experiment has found about the compared scores, as its own tables say it.
+    /// The caveats of both experiments about the compared scores, in the words of their own tables.
     package var caveats: [String] {
         let metrics = findings.map(\.metric).uniqued()
         func sentences(of report: Report, titles: [String]) -> [String] {

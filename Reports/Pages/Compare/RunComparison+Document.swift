@@ -2,6 +2,7 @@ import Analysis
 import Foundation
 import Statistics
 
+/// Presents a comparison of two runs as a document.
 extension RunComparison {
     /// The comparison as blocks: all videos first, then every metric by category.
     package var document: Document {

@@ -1,7 +1,8 @@
 import Analysis
 
+/// Presents the comparisons of all test sets as one document.
 extension TestSetComparisons {
-    /// Short enough for a pull request if there is a gate.
+    /// The gate's tables, which are short enough for a pull request, or the whole comparison if there is no gate.
     package var summary: Document { document { $0.gate?.document.blocks ?? $0.comparison.document.blocks } }
 
     /// The gate's tables and the whole comparison.

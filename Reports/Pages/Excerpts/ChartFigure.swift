@@ -4,7 +4,7 @@ import Analysis
 package struct ChartFigure: Excerpt {
     private let drawing: any Drawing
     private let facts: [String]
-    /// They only say how numbers were made, so LaTeX has them as comments.
+    /// Sentences that only say how the numbers were made. LaTeX has them as comments.
     private let protocolNotes: [String]
 
     /// - Parameter facts: sentences about its data.
@@ -14,7 +14,7 @@ package struct ChartFigure: Excerpt {
         self.protocolNotes = protocolNotes
     }
 
-    /// Stands for a chart for which the results have no values.
+    /// Returns a placeholder for a chart for which the results have no values.
     package static func empty(named name: String) -> ChartFigure {
         ChartFigure(EmptyChart(title: name.replacing("-", with: " ").withCapital), facts: [])
     }

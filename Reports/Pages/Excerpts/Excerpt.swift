@@ -1,6 +1,6 @@
 /// A table or a figure that is used outside its report.
 package protocol Excerpt {
-    /// - Parameter format: one that its kind has.
+    /// Renders the excerpt. The format must be in the list for its kind, such as `OutputFormat.ofTables`.
     func files(in format: OutputFormat, _ options: ExcerptOptions) throws -> ExcerptFiles
 }
 
@@ -10,17 +10,18 @@ extension OutputFormat {
     package static let ofFrames: [OutputFormat] = [.latex, .markdown, .html]
 }
 
+/// The user's choices for exporting one table or figure.
 package struct ExcerptOptions: Sendable {
-    /// Of its files, and of its label in LaTeX.
+    /// The name of its files, and of its label in LaTeX.
     package var name: String
     /// Replaces the first sentence of the caption.
     package var caption: String?
     package var latex = LaTeXForms()
-    /// nil for the least that it needs.
+    /// The width in a paper, or nil for the least that the excerpt needs.
     package var width: PageWidth?
-    /// As in `MarkdownRenderer`.
+    /// Whether a wide table is transposed in Markdown.
     package var turnsTables = true
-    /// Whether Markdown gives way to plain text with a few short lines for each row.
+    /// Whether Markdown is replaced by plain text with a few short lines for each row.
     package var listsRows = false
 
     package init(name: String) { self.name = name }
@@ -53,7 +54,7 @@ package struct ExcerptFiles {
     package var path: String
     /// The images that the text refers to.
     package var images: [File] = []
-    /// What does not fit or cannot be printed.
+    /// Messages about what does not fit or cannot be printed.
     package var warnings: [String] = []
 
     package init(_ page: StandalonePage, name: String) {

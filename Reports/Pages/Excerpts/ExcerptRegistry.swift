@@ -1,13 +1,13 @@
 import Analysis
 
-/// What is known of a test set before it has results.
+/// The variants, metrics and categories of a test set before it has results. They decide which tables and figures are possible.
 package struct ResultOutline {
-    /// What only a plan tells. The defaults rule nothing out.
+    /// Facts that only a plan knows. The defaults rule nothing out.
     package struct Plan {
         package var mayStopEarly = true
         package var mayShowPublishedTables = true
         package var hasVideos = false
-        /// A lower bound, because a folder may lack some samples.
+        /// A lower bound on the number of videos, because a folder may lack some samples.
         package var fewestVideos = 0
 
         package init() {}
@@ -20,9 +20,9 @@ package struct ResultOutline {
     let variants: [Variant]
     let design: Design
     let metrics: [MetricInfo]
-    /// Also those that a selection hides. They still count in totals.
+    /// All metrics, including those that a selection hides. These still count in totals.
     package var allMetrics: [MetricInfo]
-    /// Their number; nil if the samples are not known yet.
+    /// The number of categories, or nil if the samples are not known yet.
     let categories: Int?
 
     package init(variants: [Variant], metrics: [MetricInfo], categories: Int?) {
@@ -52,7 +52,8 @@ package struct ResultOutline {
 
 /// All tables and figures that have a name. Plans are checked against it, and single tables are built from it.
 package struct ExcerptRegistry {
-    /// A necessary condition that a plan shows. The results may still leave a table empty.
+    /// A condition that a table or figure needs, and that can be checked on a plan. The results may still leave the table
+    /// empty.
     package enum Need: String {
         case variants = "at least two variants"
         case components = "variants that differ in a component, as the folders `full` and `wo_frameinit` do"
@@ -117,6 +118,7 @@ package struct ExcerptRegistry {
         }
     }
 
+    /// Some tables or figures that have the same condition.
     package struct Entry {
         package var names: [String]
         package var need: Need?
@@ -131,7 +133,7 @@ package struct ExcerptRegistry {
         "main", "summary", "ablation", "variants", "checkpoints", "frameinit-grid",
     ]
 
-    /// Every other table gets caveats, also a new one.
+    /// The tables that get no caveats. Every other table gets them, so a new one cannot miss them.
     private static let tablesWithoutScores: Set = [
         "costs", "runtime", "settings", "events", "not-computed", "failures", "weights", "weight-checks",
         "metrics",
@@ -140,7 +142,7 @@ package struct ExcerptRegistry {
 
     package static func showsScores(_ table: String) -> Bool { !tablesWithoutScores.contains(table) }
 
-    /// The caveats of distribution metrics do not touch these.
+    /// Whether a table shows only per-video metrics, so that the caveats of distribution metrics do not apply to it.
     package static func showsOnlyVideoScores(_ table: String) -> Bool {
         ["intervals", "worst-cases", "drift", "videos", "variance", "correlations", "human-agreement"]
             .contains(table) || table.hasPrefix("vbench-")
@@ -215,7 +217,7 @@ package struct ExcerptRegistry {
         ]
     }
 
-    /// The charts that the beginning of a possible figure's name stands for, whatever the scores are.
+    /// Returns the names of the charts in a family, such as `drift`, that will exist whatever the scores are.
     package func certainCharts(of family: String) -> [String] {
         let metrics = outline.videoMetrics.filter { $0.unavailable == nil }
         if family == "drift" {

@@ -20,7 +20,7 @@ package struct FrameFigure: Excerpt {
         package var choice: SampleChoice.Sample
         package var prompt: String?
         package var columns: [String]
-        /// By variant and column; nil where there is no image.
+        /// The images by variant and column, or nil where one is missing.
         package var images: [[Image?]]
 
         package init(_ choice: SampleChoice.Sample, prompt: String?, columns: [String], images: [[Image?]]) {
@@ -109,12 +109,12 @@ package struct FrameFigure: Excerpt {
         return files
     }
 
-    /// Names come from positions, because LaTeX cannot read every file name.
+    /// Returns the path of an image. It is built from positions, because LaTeX cannot read every file name.
     private func path(_ sample: Int, _ row: Int, _ column: Int, _ options: ExcerptOptions) -> String {
         "\(options.name)/sample\(sample + 1)-row\(row + 1)-\(FileSlug.text(samples[sample].columns[column])).png"
     }
 
-    /// Markdown has no table cell that spans columns, so it gets this, too.
+    /// Renders a sample as an HTML table. Markdown uses this too, because it has no cell that spans columns.
     private func html(ofSample index: Int, _ options: ExcerptOptions) -> String {
         let sample = samples[index]
         let header =
@@ -142,7 +142,7 @@ extension FrameFigure {
         static let fontSize = 7.0
         static let smallestTile = 24.0
 
-        /// The numbers of the samples that stand side by side, from the top.
+        /// The rows of the figure from the top, each with the indices of the samples that stand side by side.
         let bands: [[Int]]
         /// The width of the variants' names, and of an image.
         let label: Double

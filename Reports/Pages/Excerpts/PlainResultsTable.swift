@@ -17,7 +17,7 @@ struct PlainResultsTable {
 
     private var variants: [Variant] { main.variants }
     private var selection: Selection { results.selection }
-    /// Every test set has the same rows, with its own values.
+    /// The names of the rows that are quoted from papers. They are the same in every test set.
     private var quotedNames: [String] { results.parts[0].quoted.map(\.name) }
 
     init(_ results: SelectedResults, name: String) {
@@ -35,7 +35,7 @@ struct PlainResultsTable {
         style = results.parts[0].context.report.style
     }
 
-    /// nil if no metric has a value.
+    /// The finished table, or nil if no metric has a value.
     var excerpt: TableExcerpt? {
         guard !measures.isEmpty else { return nil }
         var table = namesAndLevels
@@ -92,9 +92,10 @@ struct PlainResultsTable {
         return table
     }
 
-    /// The models, where the levels say the rest, or else the variants.
+    /// Returns the names of the rows: the models if the level columns tell the variants apart, and otherwise the variants.
     ///
-    /// - Returns: nil if the levels say it all. Real videos and controls then have their names in place of the levels.
+    /// - Returns: nil if the levels alone identify the rows. Real videos and controls then have their names in place of the
+    ///   levels.
     private func rowNames(beside levels: [LevelColumn]) -> [String]? {
         let titles = variants.map(\.title)
         func hasLevels(_ variant: Variant) -> Bool {
@@ -186,7 +187,7 @@ struct PlainResultsTable {
         return sentences
     }
 
-    /// In a paper, the report's sign for “not tested” would read as degrees.
+    /// Replaces the report's sign for “not tested”, °, with `n.t.`, because in a paper it would read as degrees.
     private static func withoutDegrees(_ text: String) -> String {
         let sign = MainTable.Mark.untested.rawValue
         guard text.hasPrefix(sign) else { return text }
@@ -220,7 +221,7 @@ struct PlainResultsTable {
 }
 
 extension MetricInfo {
-    /// The caption of a plain table says which values are scaled.
+    /// The metric's column in a plain table. Its title omits the scale, which the caption states.
     var plainColumn: Table.Column {
         let ending = (unit == "1" ? "" : " (\(unit))") + direction.arrow
         var column = Table.Column(title + ending, .trailing)

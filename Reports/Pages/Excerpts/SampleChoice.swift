@@ -9,18 +9,18 @@ package struct SampleChoice {
     }
 
     package struct Sample {
-        /// As the figure prints it.
+        /// The name that the figure prints.
         package var name: String
-        /// nil for a sample that was named.
+        /// The role for which the sample was chosen, or nil if the user has named it.
         package var role: Role?
-        /// One for each variant that is shown; nil where it has none.
+        /// One video for each variant that is shown, or nil where the variant has none.
         package var videos: [ReportContent.VideoKey?]
     }
 
     private let context: ReportContext
-    /// By sample, the smallest seed first.
+    /// The videos by sample, sorted by variant and seed.
     private let videos: [String: [ReportContent.VideoKey]]
-    /// Those that can order the samples. The order in which they were listed must not change the choice.
+    /// The metrics that can order the samples. They are sorted by id, so that the user's order does not change the choice.
     private let metrics: [MetricInfo]
 
     /// - Parameter videos: those of the first test set that have a file.
@@ -40,7 +40,7 @@ package struct SampleChoice {
         return videos.keys.sorted() + withSeeds.map(\.name).sorted().uniqued()
     }
 
-    /// One of `names`.
+    /// Returns the sample for one of `names`, or nil for any other name.
     package func sample(named name: String) -> Sample? {
         let variants = context.content.variants
         guard let all = videos[name] else {
@@ -71,7 +71,7 @@ package struct SampleChoice {
         }
     }
 
-    /// nil if no sample has a score for all variants.
+    /// Returns the typical, worst or best sample, or nil if no sample has a score for all variants.
     package func sample(_ role: Role) -> Sample? {
         let ordered = worstFirst
         guard !ordered.isEmpty else { return nil }
@@ -99,7 +99,8 @@ package struct SampleChoice {
                 ? "the \(context.noun)s shown" : Phrase.list(rated))
     }
 
-    /// By the mean rank of the videos that the figure would show. Ranks are fractions, because a metric may skip samples.
+    /// The samples, sorted by the mean rank of the videos that the figure would show. Ranks are scaled to fractions, because a
+    /// metric may skip samples.
     private var worstFirst: [Sample] {
         let samples = videos.keys.sorted().compactMap(sample(named:))
         var ranks: [[Double]] = samples.map { _ in [] }

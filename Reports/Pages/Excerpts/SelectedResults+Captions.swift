@@ -59,7 +59,7 @@ extension SelectedResults {
 }
 
 extension ReportContext {
-    /// N for a paper, whose readers have to tell samples from seeds.
+    /// The phrase that states N in a paper's caption. It gives samples and seeds separately.
     var sizePhrase: String {
         let seeds = content.variants.map(\.seeds.count).max() ?? 0
         guard seeds > 1 else { return countPhrase + content.subsetPhrase }
@@ -113,7 +113,7 @@ extension ReportContext {
         return sentences
     }
 
-    /// Without these sentences, a value that is not bold would seem to be worse.
+    /// Returns sentences that say why some values are not bold. Without them, such a value would seem to be worse.
     fileprivate func missingBold(in metrics: [MetricInfo]) -> [String] {
         guard design.variants.count > 1 else { return [] }
         var sentences: [String] = []

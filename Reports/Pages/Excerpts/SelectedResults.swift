@@ -3,12 +3,12 @@ import Analysis
 /// The reports of some test sets under one selection. Single tables and figures are taken from them.
 package struct SelectedResults {
     package struct TestSet {
-        /// As a caption prints it.
+        /// The name that a caption prints.
         package var name: String
         /// The name that the user has chosen instead.
         package var newName: String?
         package var report: Report
-        /// The same rows for all test sets, each with its own values.
+        /// The rows quoted from papers. All test sets have the same rows, each with its own values.
         package var quoted: [QuotedRow] = []
 
         package init(_ name: String, newName: String? = nil, _ report: Report) {
@@ -18,13 +18,14 @@ package struct SelectedResults {
         }
     }
 
+    /// One test set after the selection has been applied.
     struct Part {
         var name: String
         var context: ReportContext
         var quoted: [QuotedRow]
     }
 
-    /// At least one.
+    /// The test sets. There is at least one.
     let parts: [Part]
     /// The variants of all test sets before the selection of variants, and what they differ in.
     let allVariants: [Variant]
@@ -59,7 +60,7 @@ package struct SelectedResults {
         }
     }
 
-    /// Renamed models keep their new names.
+    /// The design of the selected variants. Renamed models keep their new names.
     var design: Design {
         var order = Selection(variants: selection.variants)
         order.names.factors = selection.names.factors
@@ -148,7 +149,7 @@ extension SelectedResults {
         }
     }
 
-    /// Its caption is about the variants that the chart shows, and about those that it lacks.
+    /// Gives a chart a caption that describes the variants it shows, and names those it omits.
     private func figure(of drawing: any Drawing, named name: String) -> ChartFigure {
         var part = parts[0]
         let variants = part.context.content.variants

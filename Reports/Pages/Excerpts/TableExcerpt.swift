@@ -4,9 +4,9 @@ import Files
 /// The tables of one name, with what a reader needs to know about their data.
 package struct TableExcerpt: Excerpt {
     struct Part {
-        /// As Markdown prints it.
+        /// The tables with their notes, as Markdown prints them.
         var document: Document
-        /// nil unless several test sets have a table each.
+        /// The name of the test set, or nil unless several test sets have a table each.
         var testSet: String?
 
         init(_ document: Document, testSet: String? = nil) {
@@ -22,7 +22,7 @@ package struct TableExcerpt: Excerpt {
 
     package init(_ tables: Document.NamedTables) { self.init([Part(tables.document)]) }
 
-    /// Stands for a table for which the results have no rows.
+    /// Returns a placeholder for a table for which the results have no rows.
     package static func empty(named name: String) -> TableExcerpt {
         let title = name.replacing("-", with: " ").withCapital
         let table = Table(
@@ -61,7 +61,7 @@ package struct TableExcerpt: Excerpt {
         }
     }
 
-    /// Each row begins with its key cells. Prompts and paths, which come last, get lines of their own.
+    /// Renders a table as plain text. Each row begins with its key cells. Prompts and paths come last, each on a separate line.
     private static func list(_ table: Table) -> String {
         let titles = table.columns.map(\.titleWithGroup)
         let entries = table.rows.map { row -> String in
@@ -87,7 +87,7 @@ package struct TableExcerpt: Excerpt {
             Self.apply(options, to: &table, isAlone: isAlone)
             table.add(notes: table.protocolNotes)
         }
-        // These commands name a run, which changes with every sweep.
+        // The addresses for `explain` are removed, because they name a run, which changes with every sweep.
         document.changeTables { table in
             for row in table.rows.indices {
                 for column in table.columns.indices { table.rows[row][column].address = nil }
@@ -96,7 +96,7 @@ package struct TableExcerpt: Excerpt {
         return document
     }
 
-    /// For formats in which a table has nothing around it.
+    /// Returns the tables with their test set and source included, for formats in which a table has no text around it.
     private func tables(_ options: ExcerptOptions) -> [Table] {
         let isAlone = parts.flatMap(\.document.tables).count == 1
         return parts.flatMap { part in
@@ -113,7 +113,8 @@ package struct TableExcerpt: Excerpt {
         }
     }
 
-    /// Several tables keep their own titles after the user's caption.
+    /// Applies the width and the caption to a table. If there are several tables, each keeps its title after the user's
+    /// caption.
     private static func apply(_ options: ExcerptOptions, to table: inout Table, isAlone: Bool) {
         table.width = options.width
         table.latexForms = options.latex

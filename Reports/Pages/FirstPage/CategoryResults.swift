@@ -1,7 +1,7 @@
 import Analysis
 import Statistics
 
-/// Where a variant gains or loses most, or where a single model is weakest.
+/// Finds the categories in which a variant gains or loses most, or in which a single model is weakest.
 ///
 /// Some category always has the largest loss. It counts as a finding only if a rank-sum test tells its samples from those of
 /// the other categories, after Bonferroni's correction over all categories, comparisons and metrics. These tests have a share of
@@ -16,13 +16,13 @@ struct CategoryResults {
         }
 
         var metric: MetricInfo
-        /// nil for the scores of `variantID`.
+        /// The comparison whose differences the column holds, or nil if it holds the scores of `variantID`.
         var change: PageTestSet.Change?
         var variantID: String
         var samples: [Sample]
         /// The categories that differ significantly from the rest.
         var distinct: [String] = []
-        /// By category, after the correction; missing for those that were not tested.
+        /// The corrected p value of each category that was tested.
         var pValues: [String: Double] = [:]
 
         /// Whether the change is an improvement on average, or a rise in a metric without a better direction.
@@ -93,7 +93,8 @@ struct CategoryResults {
         return samples.isEmpty ? nil : Column(metric: metric, variantID: variantID, samples: samples)
     }
 
-    /// Variants that stopped early have different numbers of samples, but a row of the table has one N.
+    /// Limits a column to the samples that all columns of its metric have. Variants that stopped early have different numbers
+    /// of samples, but a row of the table has one N.
     private func onCommonSamples(_ column: Column) -> Column {
         guard testSet.content.isSequential(column.metric.id) else { return column }
         var common = column
@@ -104,7 +105,8 @@ struct CategoryResults {
         return common
     }
 
-    /// By category, for those with enough independent samples. The test does not allow for stopping early.
+    /// Returns the uncorrected p value of each category with enough independent samples. Runs that stop early get none, because
+    /// the test is not valid for them.
     private func pValues(_ column: Column) -> [String: Double] {
         guard !testSet.content.isSequential(column.metric.id) else { return [:] }
         let groups = testSet.content.sampleGroups
@@ -119,7 +121,7 @@ struct CategoryResults {
             test.pValue(of:))
     }
 
-    /// Those behind the marks.
+    /// The claims behind the table's marks.
     var claims: [Claim] { columns.flatMap { column in column.distinct.map { claim(about: $0, in: column) } } }
 
     private func claim(about category: String, in column: Column) -> Claim {
@@ -185,7 +187,7 @@ struct CategoryResults {
 
     /// The column that orders the table and chooses the videos.
     ///
-    /// - Parameter metric: that of the largest effect.
+    /// - Parameter metric: the metric with the largest effect.
     func leadingColumn(preferring metric: MetricInfo?) -> Column? {
         if let distinctColumn { return distinctColumn }
         // A rate is 0 or 1 for a single video, which says little about a small category.
@@ -220,7 +222,8 @@ extension CategoryResults {
         }
     }
 
-    /// The leading column, those with a distinct category, and the largest differences or the main metrics.
+    /// Chooses the columns that fit: the leading one, those with a distinct category, then the largest differences or main
+    /// metrics.
     private func fitting(_ all: [Column], beside leading: Column) -> [Column] {
         // The table of one model is turned if it has few categories.
         guard !isOfOneModel || !hasFewCategories else { return all }
@@ -247,7 +250,7 @@ extension CategoryResults {
         }
     }
 
-    /// Too many categories lose their middle, so that there is one gap.
+    /// The categories that the table lists. If there are too many, those in the middle are omitted.
     private struct Rows {
         var first: [String]
         var omitted = 0
@@ -264,7 +267,7 @@ extension CategoryResults {
         var gap: String { "… " + CountText.text(omitted, "more category", "more categories") }
     }
 
-    /// Empty without categories, or without scores of single videos.
+    /// Returns the finding and the table. The result is empty if there are fewer than two categories with scores.
     ///
     /// - Parameter details: the address of the tables of all metrics and categories.
     func blocks(led leading: Column, details: String?) -> [Block] {

@@ -1,6 +1,7 @@
 import Analysis
 import Foundation
 
+/// Says in words whether our numbers can be compared with published ones, and why not.
 extension Comparability {
     private enum Topic: String, CaseIterable { case results, weights, samples, `protocol` }
 
@@ -20,7 +21,7 @@ extension Comparability {
 
     /// - Parameters:
     ///   - source: such as `the paper`.
-    ///   - previous: that of the table above, whose list of settings is not repeated.
+    ///   - previous: the comparability of the table above, whose list of settings is not repeated.
     func line(against source: String, after previous: Comparability? = nil) -> [Span] {
         guard !isComparable else {
             let proviso =

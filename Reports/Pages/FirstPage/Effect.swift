@@ -1,7 +1,7 @@
 import Analysis
 import Statistics
 
-/// What one change does: the metrics in which some variants differ significantly from their baselines.
+/// The effect of one change: the metrics in which some variants differ significantly from their baselines.
 ///
 /// Its text is the one template for all results, such as
 /// `worse in subject consistency (-0.41) and FVD (+1.72); more motion (flow magnitude +0.12)`.
@@ -10,14 +10,14 @@ struct Effect {
     struct Difference {
         var lead: Lead
         var verdict: Verdict
-        /// The signed value, with the number of samples if the table's means are over others.
+        /// The signed difference. The number of samples is added if the test used other samples than the table's means.
         var text: String
 
         var metric: MetricInfo { lead.metric }
     }
 
     let contrast: VariantContrast
-    /// Those in metrics of single videos come first, in the order of the table.
+    /// The differences in the order of the table, with those in per-video metrics first.
     let differences: [Difference]
 
     init(_ contrast: VariantContrast, in testSet: PageTestSet) {
@@ -71,10 +71,10 @@ struct Effect {
     }
 }
 
-/// What some effects of one component or variant come to. It chooses the bold words of a finding.
+/// The overall result of the effects of one component or variant. It chooses the bold words of a finding.
 package enum Outcome {
     case helps, harms, mixed, moreMotion, lessMotion
-    /// Only metrics differ that measure neither quality nor motion.
+    /// The only differences are in metrics that measure neither quality nor motion.
     case differs
 
     init(_ effects: [Effect]) {

@@ -33,7 +33,7 @@ package struct Finding {
 
     /// The parts of the outline, in their order.
     enum Part: CaseIterable {
-        /// What invalidates the numbers.
+        /// The problems that invalidate the numbers.
         case problems
         case reproduction
         /// A line for each component, setting or choice of model, whatever its tests have shown.
@@ -44,15 +44,15 @@ package struct Finding {
     }
 
     package var kind: Kind
-    /// Printed in bold.
+    /// The opening words, which are printed in bold.
     var title: String
     var text: String
     var factor: Factor?
-    /// nil on the page of a single test set.
+    /// The name of the test set, or nil on the page of a single test set.
     var testSet: String?
-    /// What it asserts.
+    /// The claims that the finding asserts.
     package var claims: [Claim] = []
-    /// The comparisons that an effect states, seen from its subject, and what they come to.
+    /// The comparisons that the finding states, seen from its subject. `outcome` sums them up.
     var effects: [Effect] = []
     package var outcome: Outcome?
 
@@ -65,7 +65,7 @@ package struct Finding {
         return counted.filter(\.metric.measuresQuality).max { $0.size < $1.size }
     }
 
-    /// In multiples of the metric's automatic margin.
+    /// The size of `largestLead`, in multiples of the metric's automatic margin.
     var size: Double { largestLead?.size ?? 0 }
 
     var spans: [Span] {
@@ -93,7 +93,7 @@ package struct Finding {
         }
     }
 
-    /// In the order of the outline and of the factors, which does not depend on the results.
+    /// Sorts findings by their part and then by their factor. This order does not depend on the results.
     static func outline(_ findings: [Finding], factors: [Factor]) -> [Finding] {
         func position(_ finding: Finding) -> Int {
             if finding.factor == .variants { return -1 }
@@ -111,7 +111,7 @@ extension Finding {
     /// Up to this many test sets, each has its own line for an effect, with its differences.
     private static let fewTestSets = 3
 
-    /// Each finding once, for the first test set that has it. It names the others.
+    /// Merges findings that several test sets share. The first one is kept, and names the others with “Likewise in”.
     static func merged(_ findings: [Finding]) -> [Finding] {
         let hasManyTestSets = Set(findings.map(\.testSet)).count > fewTestSets
         let groups = findings.grouped { finding -> [AnyHashable] in
@@ -131,7 +131,7 @@ extension Finding {
 }
 
 extension [PageTestSet] {
-    /// One line for all test sets. It gives the values of the first few that need it.
+    /// Returns one finding about motion for all test sets. It gives the values of the first few that need the caveat.
     func motion(beside findings: [Finding]) -> Finding? {
         var sentences: [TestSetSentences] = []
         var claims: [Claim] = []
@@ -158,10 +158,10 @@ extension [PageTestSet] {
 }
 
 extension PageTestSet {
-    /// All but those about motion and categories.
+    /// All findings of the test set, except those about motion and categories.
     var findings: [Finding] { problems + comparableParts.flatMap(\.answers) + interactions + preference }
 
-    /// What the raters of a blind study said.
+    /// The findings of the human evaluation.
     private var preference: [Finding] {
         guard let people = content.people, people.answers > 0 else { return [] }
         func favourite(_ question: ReportContent.People.Question) -> String? {

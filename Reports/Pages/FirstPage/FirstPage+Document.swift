@@ -2,6 +2,7 @@ import Analysis
 
 // MARK: - Pictures
 
+/// Assembles the first page as a document, and chooses its chart and videos.
 extension FirstPage {
     /// An animated picture of videos.
     struct Animation {
@@ -9,8 +10,8 @@ extension FirstPage {
         var videos: SideBySide
     }
 
-    /// The test set of the chart and the videos: that with the largest effect, or else with the most variants. nil if the paper's
-    /// tables show all test sets.
+    /// The test set of the chart and the videos: the one with the largest effect, or else with the most variants. It is nil if
+    /// the paper's tables show all test sets.
     private var featured: CategoryResults? {
         func interest(_ testSet: PageTestSet) -> [Double] {
             [effects(in: testSet).first?.size ?? 0, Double(testSet.competitorIDs.count)]
@@ -18,7 +19,7 @@ extension FirstPage {
         return categories.max { interest($0.testSet).lexicographicallyPrecedes(interest($1.testSet)) }
     }
 
-    /// The largest first.
+    /// Returns the effects in a test set, the largest first.
     private func effects(in testSet: PageTestSet) -> [Finding] {
         findings.filter { $0.testSet == testSet.name && $0.kind == .effect }.sorted { $0.size > $1.size }
     }
@@ -30,7 +31,7 @@ extension FirstPage {
         return results.leadingColumn(preferring: leads.map(\.metric).first(where: videoMetrics.contains))
     }
 
-    /// nil on the page of a single test set.
+    /// The name of the test set of the chart and the videos, or nil on the page of a single test set.
     var featuredTestSet: String? { (featured?.testSet ?? testSets.upToDate[0]).name }
 
     var chart: Chart? { featured.flatMap { $0.testSet.chart(for: effects(in: $0.testSet)) } }
@@ -148,7 +149,7 @@ extension FirstPage {
 
 extension PageTestSet {
     private struct Total {
-        /// nil for VBench-I2V.
+        /// The leaderboard's protocol, or nil for VBench-I2V.
         var mode: VBenchDimension.Mode?
         var variantID: String
         var value: Double?

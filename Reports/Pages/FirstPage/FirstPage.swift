@@ -31,7 +31,7 @@ package struct FirstPage {
         static let detailsAnchor = "#details"
         static let categoriesAnchor = "#by-category"
 
-        /// To the files beside `report.md`.
+        /// Returns the links to the files in the same folder as `report.md`.
         static func markdown(_ formats: Set<ReportFormat>) -> Links {
             let details = MarkdownRenderer.detailsFileName
             let files: [Span?] = [
@@ -45,17 +45,18 @@ package struct FirstPage {
         }
     }
 
-    /// Of all test sets together, as the terminal and `--table main` have it.
+    /// The main table of all test sets together, as the terminal and `--table main` print it.
     package let table: MainTable
-    /// In the order of the outline.
+    /// The findings, in the order of the outline.
     package let findings: [Finding]
-    /// nil unless the plan fills tables of the paper.
+    /// The comparison with the paper, or nil unless the plan fills tables of the paper.
     package let reproduction: PaperReproduction?
-    /// One for each group of test sets with the same metrics and variants, unless the paper's tables show them.
+    /// The page's tables: one for each group of test sets with the same metrics and variants, unless the paper's tables show
+    /// them.
     let tables: [MainTable]
-    /// In the order of the plan.
+    /// The test sets, in the order of the plan.
     let testSets: [PageTestSet]
-    /// Of the test sets of `tables`.
+    /// The results by category, for the test sets of `tables` that are not outdated.
     let categories: [CategoryResults]
     let title: String
     let design: Design
@@ -75,7 +76,7 @@ package struct FirstPage {
 
     /// - Parameters:
     ///   - sources: at least one.
-    ///   - names: of their test sets in a sweep, without labels.
+    ///   - names: the names of the test sets in a sweep, without status labels.
     init(
         title: String, _ sources: [MainTable.Source], design: Design, names: [String] = [],
         missing: [String] = [], command: String? = nil, reproduction: PaperReproduction? = nil
@@ -121,7 +122,7 @@ package struct FirstPage {
         findings = Finding.outline(overall + lines, factors: design.factors)
     }
 
-    /// Of each factorial ablation.
+    /// The main effects of each factorial ablation.
     package var mainEffects: [MainEffects] { testSets.upToDate.compactMap(MainEffects.init) }
 
     /// Whether the page has a caveat among its first lines, or in the title of a metric.
@@ -131,7 +132,7 @@ package struct FirstPage {
         return caveat.invalidates || caveat.isAboutStandIn || caveat.kind == .noise
     }
 
-    /// Those of the findings, then those that only the tables and the set-up show.
+    /// The claims of the findings, followed by those that only the tables and the set-up show.
     package var claims: [Claim] {
         var all: [Claim] = []
         for (number, finding) in zip(1..., findings) {
@@ -163,7 +164,7 @@ package struct FirstPage {
 
     static let noValues = Block.paragraph(["No metric has a value; the details give the reasons."])
 
-    /// What `--table` calls the main table.
+    /// The name of the main table in `--table`.
     package static let tableName = "main"
 
     /// Says which test sets are not current. It always leads the page.
@@ -228,7 +229,8 @@ package struct FirstPage {
 extension PageTestSet {
     var status: TestSetStatus? { content.provenance.testSetStatus }
 
-    /// For programs: the metrics whose weights are not official, and those in which a still image beats every variant.
+    /// The claims that only `report.json` lists: metrics without official weights, and metrics in which a still image beats
+    /// every variant.
     fileprivate var facts: [Claim] {
         // A custom metric has no official weights to differ from.
         let unofficial = metrics.filter { ($0.weights ?? .official) != .official && !$0.isExternal }
@@ -249,7 +251,8 @@ extension PageTestSet {
 }
 
 extension [PageTestSet] {
-    /// Without the outdated test sets, unless all are. Their findings and settings are those of another experiment.
+    /// The test sets that are not outdated, or all if every one is. An outdated one has the findings and settings of another
+    /// experiment.
     var upToDate: [PageTestSet] {
         let others = filter { $0.status != .outdated }
         return others.isEmpty ? self : others

@@ -15,7 +15,7 @@ struct FormatTable {
         .size: "Size", .length: "Frames", .rate: "fps", .compression: "Compression",
     ]
 
-    /// nil if all competing variants have the same formats.
+    /// Returns nil if all competing variants have the same formats.
     init?(_ testSet: PageTestSet) {
         self.testSet = testSet
         let all = testSet.competitorIDs.compactMap { id in

@@ -5,12 +5,12 @@ import Statistics
 package struct MainEffects {
     package struct Row {
         package var metric: MetricInfo
-        /// For each component: its effect with the mark of its verdict.
+        /// The effect of each component, with the mark of its verdict.
         package var cells: [String]
     }
 
     package let components: [String]
-    /// For each component: the variants with it against those without it.
+    /// One contrast for each component: the variants with it against those without it.
     let contrasts: [VariantContrast]
     let testSet: PageTestSet
     private let metrics: [MetricInfo]
@@ -24,7 +24,7 @@ package struct MainEffects {
         .equivalent: MainTable.equivalence, .undecided: "undecided", .untested: "not tested",
     ]
 
-    /// nil unless the design is factorial and has values to average.
+    /// Returns nil unless the design is factorial and has values to average.
     init?(_ testSet: PageTestSet) {
         guard testSet.isFactorial else { return nil }
         let contrasts = testSet.design.removals.map(\.reversed)
@@ -57,7 +57,7 @@ package struct MainEffects {
         return entries.joined(separator: ", ") + "."
     }
 
-    /// Those behind the marks.
+    /// The claims behind the marks.
     var claims: [Claim] {
         metrics.flatMap { metric in
             contrasts.compactMap { contrast in

@@ -1,7 +1,9 @@
 import Analysis
 
+/// The rows of the main table that count the videos with events.
 extension MainTable {
-    /// How many videos of each variant have a freeze, a scene cut or the like. Real videos have them too, so it judges nothing.
+    /// The number of each variant's videos with a freeze, a scene cut or the like. Real videos have these too, so there is no
+    /// verdict.
     package struct EventRow {
         /// `Videos with a scene cut or a freeze`
         package var title: String
@@ -9,7 +11,7 @@ extension MainTable {
         package var counts: [String: String]
     }
 
-    /// One for each test set in which a competing variant has events.
+    /// One row for each test set in which a competing variant has events.
     package var eventRows: [EventRow] {
         testSets.compactMap { testSet in
             guard let events = testSet.context.report.events,
@@ -31,7 +33,7 @@ extension MainTable {
 }
 
 extension EventSummary.Row {
-    /// What a video has.
+    /// The event as a phrase that can follow “Videos with”.
     fileprivate var phrase: String {
         switch kind {
         case .freeze: isZoom ? "only a steady zoom" : "a freeze"

@@ -1,7 +1,7 @@
 import Analysis
 import Statistics
 
-// What the marks, arrows and caveats below the table say.
+// The legend below the main table, which explains its marks and arrows and states its caveats.
 extension MainTable {
     var directions: [String] {
         let metrics = measures.map(\.metric)
@@ -43,7 +43,7 @@ extension MainTable {
         return Phrase.list(parts) + (max(0, metrics) + hiddenVariants == 1 ? " is" : " are")
     }
 
-    /// What the marks mean.
+    /// Returns the sentences that explain the marks.
     ///
     /// - Parameter isBrief: true for the terminal.
     package func legend(hasVariantRows: Bool, isBrief: Bool = false) -> [String] {
@@ -67,8 +67,8 @@ extension MainTable {
     }
 
     /// - Parameters:
-    ///   - unit: what holds one variant.
-    ///   - previous: where the variant before it is.
+    ///   - unit: `row` or `column`, whichever holds one variant.
+    ///   - previous: the words for the preceding variant, such as `the row above`.
     func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
     {
         let used = Set(measures.flatMap { measure in variants.compactMap { mark(measure, $0) } })
@@ -137,7 +137,8 @@ extension MainTable {
         return sentences
     }
 
-    /// A small change in FVD can be significant beside a large one that is not, because the test is of another distance.
+    /// Returns sentences that name the distance by which FVD or FID is tested. They explain why a small change can be
+    /// significant beside a large one that is not.
     func testedDistances(of measures: [Measure]) -> [String] {
         func distance(_ measure: Measure) -> String? {
             let testSet = markedTestSets[measure.source]
@@ -152,7 +153,7 @@ extension MainTable {
         }
     }
 
-    /// ` (✓ ✓ ✓)` where only that heads a variant's column, or else nothing.
+    /// Returns a variant's check marks, such as ` (✓ ✓ ✓)`, if they alone head its column, and otherwise an empty string.
     private func headingOfLevels(_ id: String) -> String {
         guard layout == .levels, labels.isAblation, let levels = labels.keys.first?.texts[id] else {
             return ""
@@ -199,7 +200,8 @@ extension PageTestSet {
         test(change, metric).flatMap { Claim(change.contrast, in: metric, test: $0) }
     }
 
-    /// A test covers the samples that two variants share, and the table's means may cover others.
+    /// Whether the table's means contradict the verdict. That can happen because a test covers only the samples that both
+    /// variants share.
     func meansContradictVerdict(on change: Change, in metric: MetricInfo) -> Bool {
         guard let test = test(change, metric), let own = mean(change.variant, metric),
             let other = mean(change.baseline, metric)

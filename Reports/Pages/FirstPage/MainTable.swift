@@ -5,7 +5,7 @@ import Statistics
 package struct MainTable {
     /// The report of one test set.
     struct Source {
-        /// nil on the page of a single test set.
+        /// The name of the test set, or nil on the page of a single test set.
         var name: String?
         var context: ReportContext
 
@@ -24,14 +24,14 @@ package struct MainTable {
     enum Layout {
         /// A row for each metric, under the names of the variants.
         case named
-        /// The same under their levels, which are narrower.
+        /// A row for each metric, under the levels of the variants, which are narrower than their names.
         case levels
         /// A row for each variant.
         case variantRows
     }
 
     let testSets: [PageTestSet]
-    /// The same with the variants that a selection hides. The marks come from these.
+    /// The test sets including the variants that a selection hides. The marks come from these.
     let markedTestSets: [PageTestSet]
     package let measures: [Measure]
     package let variants: [Variant]
@@ -39,19 +39,20 @@ package struct MainTable {
     let layout: Layout
     let variantCount: Int
     private let hasOneVariant: Bool
-    /// Every cell asks whether its measure is among them, and finding out takes all variants.
+    /// The measures in which no comparison was tested. They are cached, because every cell asks, and the answer needs all
+    /// variants.
     private var untestedMeasures: Set<Measure> = []
-    /// Sentences that stand above it, and that its legend does not repeat.
+    /// The sentences that stand above the table, and that its legend does not repeat.
     var statedTexts: Set<String> = []
     /// False below a heading that names its only test set.
     private var namesTestSets = true
 
-    /// Pixels of a Markdown file on GitHub, by an estimate that is too high for most fonts.
+    /// The width of a Markdown page on GitHub, in the pixels of `Table.narrowestWidth`, which overestimates most fonts.
     private static let width = 890.0
     static let equivalence = "no practical difference"
     private static let mostMeasures = 20
     private static let mostVariants = 16
-    /// Shown if there are more than `mostSystems`.
+    /// The least number of variants that are shown if there are more than `mostVariants`.
     private static let selectedVariants = 8
 
     private init(
@@ -83,7 +84,7 @@ package struct MainTable {
             measures.filter { measure in Set(variants.compactMap { mark(measure, $0) }) == [.untested] })
     }
 
-    /// With every metric and variant, however wide it gets.
+    /// Creates the table with every metric and variant, however wide it gets.
     package init(whole report: Report) { self.init(whole: ReportContext(report)) }
 
     init(whole context: ReportContext, comparing isCompared: (Variant) -> Bool = { _ in true }) {
@@ -104,7 +105,9 @@ package struct MainTable {
         return sources[0].context.report.selection.chosen(all, by: \.id)
     }
 
-    /// - Parameter design: of the variants of all test sets.
+    /// Creates the table that fits a page, by choosing its metrics, variants and layout.
+    ///
+    /// - Parameter design: the design of the variants of all test sets.
     init(_ sources: [Source], design: Design) {
         let all = Self.variants(of: sources)
         let selection = sources[0].context.report.selection
@@ -133,8 +136,8 @@ package struct MainTable {
         self = narrowest
     }
 
-    /// The test sets take turns, and metrics in which variants differ go first. So does dynamic degree, which tells whether
-    /// consistency comes from standing still.
+    /// Orders the measures by their claim to a place in the table. The test sets take turns. Metrics in which variants differ
+    /// go first, and so does dynamic degree, which tells whether consistency comes from standing still.
     private static func byPriority(_ candidates: [[Measure]], _ sources: [Source]) -> [Measure] {
         let differing = sources.map(\.context.differingMetrics)
         func inOrder(_ measures: [Measure]) -> [Measure] {
@@ -171,7 +174,7 @@ package struct MainTable {
 // MARK: - Cells
 
 extension MainTable {
-    /// What a cell says about its variant, against the reference.
+    /// The sign in a cell that gives the verdict on its variant against the reference.
     package enum Mark: String, CaseIterable {
         case better = "▲"
         case worse = "▼"
@@ -185,11 +188,12 @@ extension MainTable {
         /// There is a verdict, but for other samples than those of the two means, which would contradict it.
         case otherSamples = "§"
 
-        /// It stays on the line of its number.
+        /// The mark as it follows a number, without a line break between them.
         var suffix: String { self == .untested ? rawValue : "\u{A0}" + rawValue }
     }
 
-    /// nil for the reference, for real videos and controls, and where there is nothing to compare with.
+    /// Returns the mark of a cell. It is nil for the reference, for real videos and controls, and where there is nothing to
+    /// compare with.
     package func mark(_ measure: Measure, _ variant: Variant) -> Mark? {
         let testSet = markedTestSets[measure.source]
         let metric = measure.metric
@@ -212,7 +216,7 @@ extension MainTable {
         }
     }
 
-    /// Those behind the marks.
+    /// The claims behind the marks.
     var claims: [Claim] {
         measures.flatMap { measure in
             let testSet = testSets[measure.source]
@@ -243,7 +247,7 @@ extension MainTable {
     /// The mean, in bold if it is the best, and its mark.
     package func cell(_ measure: Measure, _ variant: Variant) -> Table.Cell {
         let testSet = testSets[measure.source]
-        // Nothing is missing where a test set does not run a variant.
+        // A test set that does not run this variant gets an empty cell, not the dash of a missing value.
         guard let ownVariant = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
         var cell = testSet.context.cell(measure.metric, ownVariant)
         // The marks say more than italics would.
@@ -303,7 +307,7 @@ extension MainTable {
         return table
     }
 
-    /// The levels of a variant, one for each key. One without any has its name in place of the first.
+    /// Returns the levels of a variant, one for each key. A variant without levels has its name in place of the first.
     package func levels(of variant: Variant) -> [String] {
         let levels = labels.keys.map { $0.texts[variant.id] }
         guard levels.allSatisfy({ $0 == nil }) else { return levels.map { $0 ?? NumberFormat.missing } }
@@ -351,7 +355,7 @@ extension MainTable {
         return table
     }
 
-    /// With its caveats, for use outside of a report.
+    /// The table with its caveats, for use outside a report.
     var standalone: Table {
         let caveats = caveats { caveat in
             switch caveat.kind {
@@ -364,14 +368,14 @@ extension MainTable {
         return table(legend: legend, notes: directions + caveats, details: nil)
     }
 
-    /// The same with a legend that does not repeat why nothing was tested.
+    /// Returns the table with a legend that does not repeat these findings' reasons why nothing was tested.
     package func beside(_ findings: [Finding]) -> MainTable {
         var table = self
         table.statedTexts = Set(findings.map { $0.text.withCapital })
         return table
     }
 
-    /// The page states the caveats of all its tables together.
+    /// Returns the table for the first page. It has no caveats, because the page states those of all its tables together.
     ///
     /// - Parameter details: the address of the page that has the other metrics and variants.
     func onPage(details: String, below findings: [Finding]) -> Table {
@@ -400,6 +404,7 @@ extension MainTable {
 }
 
 extension Selection {
-    /// Levels would hide a new name, and those that all selected variants share have no row.
+    /// Whether the table must show names instead of levels. Levels would hide a new name, and those that all selected variants
+    /// share are not shown.
     fileprivate var needsNames: Bool { variants != nil || !names.variants.isEmpty }
 }

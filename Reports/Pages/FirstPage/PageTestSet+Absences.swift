@@ -42,7 +42,7 @@ extension PageTestSet {
         return pairs(along: factor, isComplete: canPairAllLevels(of: factor))
     }
 
-    /// One for each metric in which some comparison along the factor is undecided.
+    /// Returns an open question for each metric in which some comparison along the factor is undecided.
     func openQuestions(along factor: Factor) -> [OpenQuestion] {
         let compared = decidingContrasts(of: factor).filter { !isIdentical($0) }
         // The pairs that were left out may differ by more than these.

@@ -13,7 +13,7 @@ extension PageTestSet {
         var contrast: VariantContrast
     }
 
-    /// The end of a subtitle. A chart may be seen without its page.
+    /// The labels at the end of a subtitle: the test set and the weights. A chart may be seen without its page.
     private var chartLabels: [String] {
         [name].compactMap(\.self) + ChartSet.labels(metrics.map(\.weights) + variants.map(\.namedWeights))
     }
@@ -45,7 +45,7 @@ extension PageTestSet {
         return differencesChart(from: leader, isLimited: true).map { Chart($0, path: Self.chartPath) }
     }
 
-    /// nil if nothing was tested.
+    /// Returns the chart of paired differences, or nil if nothing was tested.
     ///
     /// - Parameters:
     ///   - leader: the variant that all are compared with if there is no baseline; nil for the highest-ranking one.

@@ -1,7 +1,7 @@
 import Analysis
 import Statistics
 
-// A line for each component, setting or choice of model, whatever its tests have shown.
+// Writes the findings that answer the experiment's questions: one for each component, setting or choice of model.
 extension PageTestSet {
     var answers: [Finding] {
         guard design.variants.count > 1 else { return [] }
@@ -38,7 +38,7 @@ extension PageTestSet {
 // MARK: - Components
 
 extension PageTestSet {
-    /// nil if no removal of the component makes a difference.
+    /// Returns the finding on what a component does, or nil if no removal of it makes a difference.
     private func removal(of factor: Factor) -> Finding? {
         let steps = design.steps.filter { $0.factor == factor.name }
         let pairs = steps.map { VariantContrast([$0]) }
@@ -115,7 +115,9 @@ extension PageTestSet {
         return others.first { !$0.differences.isEmpty }.map { describe([$0], along: factor) }
     }
 
-    /// - Parameter effects: of one variant against each rival, the closest first. At least one has a difference.
+    /// Words the finding on how one variant compares with its rivals.
+    ///
+    /// - Parameter effects: the variant's effects against each rival, the closest first. At least one has a difference.
     private func describe(_ effects: [Effect], along factor: Factor) -> Finding {
         func rival(_ effect: Effect) -> String { name(of: effect.contrast.baselines[0], along: factor) }
         func rivals(_ effects: [Effect]) -> String {
@@ -153,8 +155,8 @@ extension PageTestSet {
         return finding
     }
 
-    /// The baseline and the last checkpoint come first. Among many rivals, only those follow that win in a further metric, and the
-    /// closest one that loses.
+    /// Chooses the effects that get a sentence. Those against the baseline and the last checkpoint come first. Among many
+    /// rivals, only those follow that win in a further metric, and the closest one that loses.
     private func worthStating(_ effects: [Effect]) -> [Effect] {
         let differing = effects.filter { !$0.differences.isEmpty }
         var stated = [content.statedBaseline, context.lastCheckpoint].uniqued().compactMap { id in
@@ -170,8 +172,8 @@ extension PageTestSet {
         return stated.isEmpty ? [differing[0]] : stated
     }
 
-    /// One for each metric in which the variant beats all of several rivals. There are none if it loses in any metric, if less
-    /// motion explains a win, or if a verdict against a rival is withheld.
+    /// Returns a claim for each metric in which the variant beats all of several rivals. There are none if it loses in any
+    /// metric, if less motion explains a win, or if a verdict against a rival is withheld.
     private func claimsToBeBest(_ effects: [Effect]) -> [Claim] {
         let qualities = context.scoredMetrics.filter(\.measuresQuality)
         let isUndisputed = effects.allSatisfy { effect in
@@ -188,7 +190,7 @@ extension PageTestSet {
         }
     }
 
-    /// What is known about two variants that differ significantly in no metric.
+    /// Returns the words for two variants that differ significantly in no metric, such as `undecided`.
     private func absence(in pair: VariantContrast) -> String {
         let tests = metrics.compactMap { test(pair, $0) }
         if tests.contains(where: { $0.isIdentical == true }) { return "identical videos" }

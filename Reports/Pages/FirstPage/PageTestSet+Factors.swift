@@ -2,17 +2,17 @@ import Analysis
 import Statistics
 
 extension Factor {
-    /// Has a level for each variant.
+    /// A pseudo-factor that has a level for each variant. It serves to compare whole variants.
     static let variants = Factor(name: Factor.modelName, kind: .model, levels: [])
 }
 
-// The comparisons along a factor, and their words.
+// Lists the comparisons along a factor, and names their variants and levels.
 extension PageTestSet {
     /// With more levels, the pairs are too many to look at each.
     static let mostPairedLevels = 45
     private static let fewLevels = 8
 
-    /// Those that findings are about.
+    /// The factors that the findings are about.
     var testedFactors: [Factor] {
         // The averages and interactions within a block are not among the report's tests.
         guard !isBlock else { return [.variants] }
@@ -44,7 +44,8 @@ extension PageTestSet {
         factor == .variants ? [design.variants.map(\.id)] : design.slices(along: [factor])
     }
 
-    /// Models need not have the same factors, so every variant of another model is a rival.
+    /// Returns the variants that one variant is compared with along a factor. Models need not have the same factors, so every
+    /// variant of another model is a rival.
     func rivals(of id: String, along factor: Factor) -> [String] {
         let slice = slices(along: factor.kind == .model ? .variants : factor).first { $0.contains(id) } ?? []
         return slice.filter {
@@ -52,7 +53,8 @@ extension PageTestSet {
         }
     }
 
-    /// Among other models, an ablated one competes with its full variant.
+    /// Whether a variant may stand for its level. Against other models, an ablated model is represented only by its full
+    /// variant.
     func represents(_ id: String, in factor: Factor) -> Bool {
         factor.kind != .model || factor == .variants || !design.isAblationAmongRivals(id)
     }
@@ -97,7 +99,8 @@ extension PageTestSet {
         return isBlock ? "the choice between \(names)" : "the model"
     }
 
-    /// `d0 0.5` or `FrameInit already off`; nil without other factors. Components that are on go without saying.
+    /// Describes a variant's levels in the other factors, such as `d0 0.5` or `FrameInit already off`. Components that are on
+    /// are not mentioned. Returns nil if there is nothing to say.
     func otherLevels(of variant: String, besides factor: Factor) -> String? {
         guard factor.kind != .model else { return nil }
         var parts: [String] = []

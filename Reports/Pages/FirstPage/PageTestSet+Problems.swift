@@ -22,13 +22,13 @@ extension PageTestSet {
 
     var pendingVideos: Int { Set(content.scores.filter { $0.cause == .plain(.pending) }.map(\.video)).count }
 
-    /// Those that could not be generated or read.
+    /// The videos that could not be generated or read.
     var failedVideos: Set<ReportContent.VideoKey> {
         let metrics = Set(content.metrics.map(\.id))
         return Set(content.failures.filter { !metrics.contains($0.stage) }.map(\.video))
     }
 
-    /// Those that exist, but for which some metric has failed.
+    /// The videos that exist, but for which some metric has failed.
     var videosLackingScores: Set<ReportContent.VideoKey> {
         Set(content.allFailures.map(\.video)).subtracting(failedVideos)
     }
@@ -69,7 +69,7 @@ extension PageTestSet {
         CaveatText(context).sentences(invalidating.filter { isWanted($0.kind) })
     }
 
-    /// Rivals are compared with the full model, and not with its ablations.
+    /// Whether the page compares two variants. Other models are compared with the full model, and not with its ablations.
     private func isCompared(_ pair: [String]) -> Bool {
         let ablations = pair.filter(design.isAblationAmongRivals)
         let isOneModel = Set(pair.map { design.variant($0)?.model }).count == 1

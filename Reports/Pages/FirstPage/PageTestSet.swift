@@ -3,7 +3,7 @@ import Statistics
 
 /// The part of one test set's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.
 struct PageTestSet {
-    /// What the marks compare each variant with.
+    /// The variant with which the marks compare each other variant.
     enum Reference: Hashable {
         /// The variant before it, from which it differs in one component.
         case previous
@@ -19,7 +19,7 @@ struct PageTestSet {
         /// Ids of the variants.
         var baseline: String
         var variant: String
-        /// nil unless the comparison was planned.
+        /// The planned comparison, or nil if this one was not planned.
         var step: Design.Step?
 
         init(from baseline: String, to variant: String, step: Design.Step?) {
@@ -33,7 +33,7 @@ struct PageTestSet {
         var contrast: VariantContrast { VariantContrast(variant, against: baseline) }
     }
 
-    /// nil on the page of a single test set.
+    /// The name of the test set, or nil on the page of a single test set.
     let name: String?
     let context: ReportContext
     let metrics: [MetricInfo]
@@ -47,7 +47,7 @@ struct PageTestSet {
     let isBlock: Bool
     /// The positions of `variants`, by id.
     private let variantIndices: [String: Int]
-    /// By metric: the id of the variant with the best mean.
+    /// The id of the variant with the best mean, by metric id.
     private let bestVariants: [String: String]
 
     /// - Parameters:
@@ -94,7 +94,7 @@ struct PageTestSet {
         }
     }
 
-    /// With all metrics and variants.
+    /// Creates the test set with all scored metrics and all variants.
     init(whole context: ReportContext) {
         self.init(
             nil, context, metrics: context.scoredMetrics, shownVariants: context.content.variants,

@@ -3,11 +3,11 @@ import Statistics
 
 /// The answer to “did I reproduce the paper?”: each table of ConsistI2V's paper with our values beside the published ones.
 package struct PaperReproduction {
-    /// Where a plan says that a test set belongs.
+    /// A test set, with the table of the paper that the plan assigns it to.
     struct Entry {
         /// The number of the table in the paper.
         var table: Int
-        /// nil if it has not been run yet.
+        /// The test set's report, or nil if it has not been run yet.
         var source: MainTable.Source?
     }
 
@@ -16,7 +16,7 @@ package struct PaperReproduction {
     static let title = "Reproducing the ConsistI2V paper"
     static let paper = "consisti2v"
 
-    /// nil unless some test set has the paper's model on the paper's data.
+    /// Returns nil unless some test set has the paper's model on the paper's data.
     init?(_ entries: [Entry]) {
         let published = PublishedResults.bundled.tables.filter { $0.source == Self.paper }
         tables = Set(entries.map(\.table)).sorted().compactMap { number in
@@ -83,11 +83,12 @@ package struct PaperReproduction {
 
 /// The paper's values for ConsistI2V in one of its tables, with ours. Times and memory depend on the machine, and are left out.
 package struct ReproducedTable {
+    /// Our value for one cell of the paper's table.
     struct Value {
         var source: MainTable.Source
         var variant: Variant
         var metric: MetricInfo
-        /// In the units of the paper, like the difference and the margin.
+        /// Our mean in the units of the paper, like the difference and the margin.
         var mean: Double
         /// Ours minus the published one; nil with demo or random weights.
         var difference: Double?
@@ -284,7 +285,7 @@ extension ReproducedTable.Row {
         return NumberFormat.truncated(ours.mean, decimals: column.decimals ?? 2)
     }
 
-    /// Of the two printed numbers, so that a reader's own subtraction agrees.
+    /// The difference of the two printed numbers, so that a reader's own subtraction agrees.
     fileprivate var differenceText: String {
         guard ours?.difference != nil, let printed = Double(ourText) else { return NumberFormat.missing }
         return (printed > published ? "+" : "") + text(printed - published)

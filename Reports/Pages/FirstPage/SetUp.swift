@@ -11,7 +11,7 @@ struct SetUp {
 
     private static let mostEntries = 12
 
-    /// - Parameter command: those of the sweeps, a line for each; nil for that of the first test set.
+    /// - Parameter command: the commands of the sweeps, one per line. If it is nil, the first test set's command is shown.
     init(_ testSets: [PageTestSet], design: Design, missing: [String], command: String?) {
         self.testSets = testSets
         self.design = design
@@ -54,7 +54,7 @@ struct SetUp {
             + (links.isStandalone ? [] : [.paragraph(files)])
     }
 
-    /// FrameInit's two stop frequencies are called `d0` if they are equal.
+    /// Returns the fixed settings that matter. FrameInit's two stop frequencies are merged into `d0` if they are equal.
     private func fixed(in settings: SettingsSummary) -> [String] {
         let texts = settings.fixed(where: matters)
         guard let value = texts.first(where: { $0.hasPrefix("ds ") })?.dropFirst(2),
@@ -65,8 +65,8 @@ struct SetUp {
         ]
     }
 
-    /// The weights, the number of steps, the settings that the user gave, and FrameInit's if the experiment is about it. The
-    /// details have all.
+    /// Whether the first page lists a fixed setting. It lists the weights, the number of steps, the settings that the user
+    /// gave, and FrameInit's if the experiment is about it. The details list all.
     private func matters(_ row: SettingsSummary.Row) -> Bool {
         if row.name == VariantSetting.weights {
             // The page begins with a warning about such weights.

@@ -4,19 +4,19 @@ import Statistics
 /// The videos that the first page plays side by side.
 package struct SideBySide: Sendable, Equatable {
     package struct Row: Sendable, Equatable {
-        /// Empty if the columns name the samples.
+        /// The title of the row. It is empty if the columns name the samples.
         package var title: String
-        /// One for each column; nil where there is none.
+        /// One video for each column, or nil where there is none.
         package var videos: [ReportContent.VideoKey?]
     }
 
     package var columns: [String]
     package var rows: [Row]
-    /// Such as `demo weights`, since the picture may be seen without the page.
+    /// A label such as `demo weights`, because the picture may be seen without the page.
     package var remark: String
     var caption: String
 
-    /// Whether each column has a sample of its own. Otherwise each row has.
+    /// Whether each column shows a different sample. Otherwise each row does.
     package var hasSamplesInColumns: Bool { rows.allSatisfy(\.title.isEmpty) }
 
     /// The start of the file's name in `assets`. The rest follows from the videos.
@@ -69,7 +69,8 @@ extension PageTestSet {
             columns: variantIDs.map { name(of: $0) }, rows: rows, remark: remark, caption: choice.caption)
     }
 
-    /// The ids of those that there is room for, in the order of the table. The compared ones and the real clips are preferred.
+    /// Returns the ids of the variants that there is room for, in table order. The compared ones and the real clips are
+    /// preferred.
     private func shownVariants(among all: [Variant], _ leading: CategoryResults.Column?) -> [String] {
         let available = all.filter { !$0.competes || haveSameBlock($0.id, leading?.variantID ?? $0.id) }
         let ids = available.map(\.id)

@@ -5,11 +5,11 @@ package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.
     package struct Key {
         package var title: String
-        /// By the id of the variant; missing where the factor does not apply.
+        /// The level of each variant, by variant id. It is missing where the factor does not apply.
         package var texts: [String: String]
     }
 
-    /// One for each factor with several levels. The components share the last one.
+    /// One key for each factor with several levels. The components share the last one.
     package private(set) var keys: [Key] = []
     /// Whether the variants of one model differ only in their components.
     package let isAblation: Bool

@@ -29,7 +29,7 @@ package struct Gallery: Sendable, Equatable {
         }
     }
 
-    /// In the test set's order.
+    /// The samples, in the test set's order.
     package var items: [Item]
     /// The number of videos that need a preview for browsers, but are beyond the budget for previews.
     package var omittedPreviews = 0
@@ -56,8 +56,8 @@ package struct Gallery: Sendable, Equatable {
 }
 
 extension Gallery {
-    /// What the page's script reads: names once, then one short entry a sample. It cannot end the script element that it
-    /// stands in.
+    /// Returns the JSON that the page's script reads: the names once, then a short entry for each sample. `<` is escaped, so
+    /// that the text cannot end its script element.
     func json(_ report: Report) throws -> String {
         let content = report.shown
         let variants = content.variants
@@ -78,7 +78,7 @@ extension Gallery {
                 sample: item.sample, category: item.category, variantID: clip.variantID, seed: clip.seed)
             let ownScores = scores[video] ?? []
             return [
-                // Seeds have more digits than the script's numbers.
+                // Seeds are strings, because JavaScript's numbers have too few digits.
                 "system": index, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
                 "values": metrics.map { metric in ownScores.first { $0.metric == metric.id }?.value },
                 "marks": metrics.map {

@@ -1,6 +1,7 @@
 import Analysis
 
-/// What the gallery draws under a video. It stays small for thousands of videos, and for long ones.
+/// The events and curves that the gallery draws under a video. The encoding stays small for thousands of videos, and for long
+/// ones.
 struct GalleryTimeline: Encodable {
     struct Event: Encodable {
         var kind: String
@@ -44,15 +45,15 @@ struct GalleryTimeline: Encodable {
 
     let frames: Int
     let rate: Double
-    /// nil if they were not looked for.
+    /// The events, or nil if they were not looked for.
     let events: [Event]?
     let motion: Line?
-    /// In the order of the gallery's metrics.
+    /// One line for each of the gallery's metrics, in their order.
     let lines: [Line?]
 
     private enum CodingKeys: String, CodingKey { case frames, rate, events, motion, lines }
 
-    /// - Parameter measures: in that order; nil for a metric without per-frame values.
+    /// - Parameter measures: one for each of the gallery's metrics, or nil for a metric without per-frame values.
     init(_ timeline: ReportContent.Timeline, measures: [FrameMeasure?]) {
         frames = timeline.frames
         rate = timeline.framesPerSecond

@@ -4,7 +4,7 @@ import Foundation
 
 /// A single HTML file with style, script and pictures included. It works offline.
 ///
-/// Videos and input images of the gallery are files of their own that the page loads when they come into view.
+/// The gallery's videos and input images are separate files, which the page loads when they come into view.
 package struct HTMLRenderer: DocumentRenderer {
     package let fileName = "report.html"
     private let title: String
@@ -49,7 +49,7 @@ package struct HTMLRenderer: DocumentRenderer {
     func firstPage(_ document: Document, videos: SideBySide? = nil) -> String {
         let parts = document.blocks.map { block -> String in
             switch (block, videos) {
-            // The details have sections of the same names, which links lead to.
+            // These headings get no ids, because links should lead to the sections of the same names in the details.
             case (.heading(let level, let text), _): "<h\(level)>\(HTMLText.escaped(text))</h\(level)>"
             case (.figure("", _, _), let videos?): grid(videos)
             default: self.block(block)
@@ -98,7 +98,7 @@ package struct HTMLRenderer: DocumentRenderer {
             part(Array(content[opening..<split])), gallery == nil ? "" : videos,
             part(Array(content[split...])),
         ]
-        // The script that shows where numbers come from, for pages with numbers that say so.
+        // The script that shows the `explain` command of a number is needed only if some cell has an address.
         let hasAddresses = document.tables.contains { $0.rows.joined().contains { $0.address != nil } }
         let scripts = [
             hasAddresses ? "<script>\n\(Bundle.module.text("explain.js"))</script>\n" : "",
@@ -124,8 +124,9 @@ package struct HTMLRenderer: DocumentRenderer {
 
     private static let galleryTitle = "Videos side by side"
 
-    /// The videos follow the summary table and its chart; in other documents, the first table. They can fill thousands of
-    /// screens, so the worst cases and the drift of long videos come before them.
+    /// Returns the index at which the gallery is inserted: after the summary table and its chart, or after the first table in
+    /// other documents. The gallery can fill thousands of screens, so the worst cases and the drift of long videos come before
+    /// it.
     private static func galleryIndex(in blocks: [Block]) -> Int {
         let leading = [WorstCaseSection.title, DriftSection.title].map { Block.heading(2, $0) }
         if let last = blocks.lastIndex(where: leading.contains) {
@@ -258,7 +259,7 @@ package struct HTMLRenderer: DocumentRenderer {
             + (table.note.isEmpty ? "" : "<p class=\"note\">\(inline(table.note))</p>") + "</div>"
     }
 
-    /// The page's script shows the command that explains the number.
+    /// Returns the attribute from which the page's script shows the command that explains a number.
     private func address(_ cell: Table.Cell) -> String {
         cell.address.map {
             " data-explain=\"\(HTMLText.escaped("i2vbench explain " + ShellText.quoted($0)))\""

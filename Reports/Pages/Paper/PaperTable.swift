@@ -4,8 +4,8 @@ import Statistics
 
 /// Our numbers in the layout and rounding of a paper's table, above the rows that the paper prints.
 ///
-/// Ours have the marks of the report that they come from. Numbers of several reports are not ranked with each other, and
-/// published ones with none.
+/// Our numbers have the marks of the report that they come from. Numbers of different reports are not ranked with each other,
+/// and published numbers are never ranked.
 struct PaperTable {
     let table: PublishedTable
     let results: PublishedResults
@@ -16,7 +16,7 @@ struct PaperTable {
     private let style: TableStyle
     private let selection: Selection
     private let showsPublished: Bool
-    /// Ids of those that it shows.
+    /// Ids of the metrics that the table shows.
     private let metrics: [String]
 
     /// - Parameter withPublished: whether the paper's rows are printed even if no run is on the paper's test set.
@@ -44,12 +44,12 @@ struct PaperTable {
                 metrics.contains { source.result(in: $0) != nil }
                     || hasCosts && source.cost != nil || source.hasFailed(in: metrics)
             }
-                // Finished videos have no parts that were switched off.
+                // Finished videos have no row in the paper's ablation.
                 && (!table.isAblation || row.sources.contains { $0.variant.paperRow != nil })
         }
     }
 
-    /// For a report, which adds the caveats.
+    /// The table without caveats, for a report that adds them itself.
     var layout: Table {
         var layout = (table.metric.map(byCategory) ?? byModel).explained(rule == .ranks ? rule : nil)
         layout.isPlain = style.isPlain
@@ -57,7 +57,7 @@ struct PaperTable {
         return layout
     }
 
-    /// With the caveats of all its runs.
+    /// The table with the caveats of all its runs.
     var block: Table {
         let runs = rows.flatMap(\.sources).grouped(by: \.index)
         let hasDistinctTestSets = Set(runs.map(\.[0].run.content.testSet.title)).count == runs.count
@@ -86,6 +86,7 @@ struct PaperTable {
 
     private var subject: String { table.isAblation ? "Ablation" : "Video quality and consistency" }
 
+    /// One of our values, with its text in the paper's rounding.
     struct Measured {
         var result: ResultCell
         var metric: MetricInfo
@@ -95,7 +96,7 @@ struct PaperTable {
         var margin: Table.Margin?
     }
 
-    /// One of our numbers from the report that most of them in a row or column come from; nil where none has the most.
+    /// Returns a source of the report that most values of a row or column come from, or nil if there is a tie.
     private static func main(_ found: [Measured?]) -> PaperRow.RowSource? {
         let groups = Dictionary(grouping: found.compactMap { $0?.source }, by: \.index).values
             .sorted { $0.count > $1.count }
@@ -202,7 +203,7 @@ extension PaperTable {
         }
     }
 
-    /// Each report ranks only its own variants.
+    /// Returns the note that names the rows which are not ranked, because each report ranks only its own variants.
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
@@ -297,7 +298,7 @@ extension PaperTable {
 }
 
 extension PublishedTable.Row {
-    /// nil for the row over all.
+    /// The category, or nil for the row over all categories.
     fileprivate var category: String? { name == PublishedTable.allCategories ? nil : name }
 }
 
@@ -341,7 +342,7 @@ extension PublishedResults {
 struct PaperRow {
     struct RowSource {
         var run: Report
-        /// Of the run among all.
+        /// The index of the run among all runs.
         var index: Int
         var variant: Variant
 
@@ -360,7 +361,7 @@ struct PaperRow {
             }
         }
 
-        /// What another experiment may differ in.
+        /// The weights and protocol settings, in which another experiment may differ.
         var conditions: String {
             let settings = run.content.testSet.protocolSettings.map { "\($0.name) \($0.value)" }
             let weights = variant.weights.map { "made with \($0.words)" }
@@ -381,8 +382,8 @@ struct PaperRow {
         }.joined(separator: "; ")
     }
 
-    /// The variants of all runs. Runs on different test sets share the rows of variants with one title; a second run on
-    /// a test set has rows of its own, called after the run.
+    /// Returns the rows for the variants of all runs. Runs on different test sets share a row if their variants have the same
+    /// title. A second run on a test set gets separate rows, named after the run.
     static func rows(_ runs: [Report]) -> [PaperRow] {
         var rows: [PaperRow] = []
         for (number, run) in runs.enumerated() {

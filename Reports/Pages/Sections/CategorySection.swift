@@ -11,7 +11,7 @@ struct CategorySection: ReportSection {
         var metric: MetricInfo
     }
 
-    /// nil stands for all videos.
+    /// The categories, followed by nil for all videos.
     private var categories: [String?] { content.testSet.categories.map(\.name) + [nil] }
     private var isEmpty: Bool { videoMetrics.isEmpty || content.testSet.categories.count < 2 }
 
@@ -60,7 +60,8 @@ struct CategorySection: ReportSection {
         return table.explained(report.emphasisRule)
     }
 
-    /// As a paper prints it: `categories` has a row for each category, and `categories-METRIC` one for each variant.
+    /// Returns a table as a paper prints it. `categories` has a row for each category, and `categories-METRIC` one for each
+    /// variant.
     ///
     /// - Returns: nil for any other name.
     func plainTable(named name: String, testSet: String) -> Table? {

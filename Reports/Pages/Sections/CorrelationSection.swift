@@ -38,7 +38,7 @@ struct CorrelationSection: ReportSection {
                     metrics.indices.map { row in
                         [Table.Cell(metrics[row].title)] + metrics.indices.map { cell(row, $0) }
                     },
-                    // Whose videos these are, where not all are pooled.
+                    // If not all variants are pooled, the note says whose videos were used.
                     note: variants.count == content.variants.count
                         ? []
                         : [

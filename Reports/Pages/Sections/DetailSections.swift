@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// The charts of per-frame curves, for a report without videos.
 struct CurveSection: ReportSection {
     let context: ReportContext
 
@@ -32,6 +33,7 @@ struct SampleSection: ReportSection {
     }
 }
 
+/// The values of distribution metrics such as FVD, with their errors, bias corrections and set sizes.
 struct DistributionSection: ReportSection {
     let context: ReportContext
 
@@ -114,7 +116,7 @@ struct DistributionSection: ReportSection {
             .compactMap { $0?.explanation }.uniqued()
     }
 
-    /// Every warning once, behind the sets that it is about.
+    /// Returns each warning once, preceded by the sets that it is about.
     private func warnings(_ found: [(variant: Variant, cautions: [SetValue.Caution])]) -> [Block] {
         let all = found.flatMap { set in
             set.cautions.map {

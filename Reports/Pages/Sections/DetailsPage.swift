@@ -4,7 +4,7 @@ import Analysis
 protocol ReportSection {
     var context: ReportContext { get }
     var blocks: [Block] { get }
-    /// The tables that `--table` and `tables/` have of it. They may repeat each other's numbers, unlike those of the details.
+    /// The section's tables for `--table` and `tables/`. Unlike those in `blocks`, they may repeat each other's numbers.
     var namedTables: [Block] { get }
 
     init(context: ReportContext)

@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// The table and charts of how each measure changes from the start of the videos to their end.
 struct DriftSection: ReportSection {
     let context: ReportContext
 

@@ -1,12 +1,12 @@
 import Analysis
 
-/// What was found in the pixels. It follows the summary table.
+/// The counts of freezes, scene cuts and other events in the videos. The section follows the summary table.
 struct EventSection: ReportSection {
     let context: ReportContext
 
     static let tableName = "events"
 
-    /// Empty if all videos were inspected, and none has an event.
+    /// The table and the list of affected videos. They are omitted if all videos were inspected and none has an event.
     var blocks: [Block] {
         guard let events = report.events, !events.found.isEmpty || events.gap != nil else { return [] }
         let items = report.eventNotices.map { [Span.strong($0.title + ":"), .text(" \($0.videos).")] }

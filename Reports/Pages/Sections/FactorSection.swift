@@ -1,16 +1,16 @@
 import Analysis
 import Statistics
 
-/// What the section about the factors and its files are called. Ablations, grids and checkpoints keep the names that papers and
-/// scripts know them by.
+/// The heading, table name and caption of the section about the factors. Ablations, grids and checkpoints keep the names that
+/// papers and scripts know them by.
 struct FactorNames {
     var heading = "Variants"
     var table = "variants"
     var caption = "The variants and their settings."
     var explanation = ""
-    /// One row of the table.
+    /// The word for one row of the table.
     var noun = "variant"
-    /// Of the columns of factors, if they are not their names.
+    /// The column titles of the factors whose titles differ from their names.
     var symbols: [String: String] = [:]
 
     init(_ variants: [Variant], _ design: Design) {
@@ -48,7 +48,7 @@ struct FactorNames {
 package struct LevelColumn {
     package var title: String
     package var isComponent: Bool
-    /// By the id of the variant; missing where the factor does not apply.
+    /// The level of each variant, by variant id. It is missing where the factor does not apply.
     package var texts: [String: String]
 
     /// The varied settings and components. The names of checkpoints say their steps.
@@ -79,7 +79,7 @@ package struct LevelColumn {
         return LevelColumn(title: title ?? name, isComponent: true, texts: texts)
     }
 
-    /// The same with check marks if its levels are on and off, as those of a script's flag are.
+    /// The column with check marks if its levels mean on and off, as those of a script's flag do.
     var withCheckMarks: LevelColumn {
         let states = texts.compactMapValues(ComponentLevel.isOn)
         guard !isComponent, states.count == texts.count else { return self }
@@ -100,7 +100,8 @@ struct FactorSection: ReportSection {
         return FactorNames(whole.content.variants, whole.design)
     }
 
-    /// The summary has the means, and the table of differences has the contrasts.
+    /// The charts and a few tables. Means and contrasts are omitted, because the summary and the table of differences have
+    /// them.
     var blocks: [Block] {
         guard context.comparesVariants else { return [] }
         let tables = [bestTable(names), effectTable].compactMap(\.self).map(Block.table)
@@ -118,7 +119,7 @@ struct FactorSection: ReportSection {
         return tables.compactMap(\.self).map(Block.table)
     }
 
-    /// nil unless a setting or the training step varies.
+    /// Returns the table of the best variant in each metric, or nil unless a setting or the training step varies.
     private func bestTable(_ names: FactorNames) -> Table? {
         let rows = scoredMetrics.filter(\.measuresQuality).compactMap { metric -> [Table.Cell]? in
             let order = context.bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
@@ -301,7 +302,7 @@ extension FactorSection {
 
     // MARK: - The paper
 
-    /// Which variants do what the paper's do. The paper's own rows are in the section of published results.
+    /// Says which ablation steps go in the same direction as in the paper. The paper's own rows are in `PublishedSection`.
     private var comparisonWithPaper: [Block] {
         guard let table = content.published?.table(PublishedResults.TableID.ablation) else { return [] }
         return agreement(with: table)
@@ -326,7 +327,7 @@ extension FactorSection {
     }
 }
 
-/// What generation costs.
+/// The time and the operations that generating a video takes, for ConsistI2V's variants.
 struct CostSection: ReportSection {
     let context: ReportContext
 

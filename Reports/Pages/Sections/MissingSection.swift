@@ -1,7 +1,8 @@
 import Analysis
 import Foundation
 
-/// Metrics and scores that are absent on purpose or for want of a file. Metrics that lack the same share a row.
+/// Lists the metrics and scores that were skipped or are unavailable, with reasons and remedies. Metrics with the same reason
+/// share a row.
 struct MissingSection: ReportSection {
     let context: ReportContext
 

@@ -1,7 +1,7 @@
 import Analysis
 import Statistics
 
-/// What people said in a blind study: the paper's table, agreement, and which metrics agree with them.
+/// The results of a human evaluation: the raters' preferences, their agreement, and the metrics that agree with them.
 package struct PeopleSection {
     private let people: ReportContent.People
     private let content: ReportContent
@@ -23,7 +23,7 @@ package struct PeopleSection {
             + (people.excluded.isEmpty ? [] : [.paragraph([.text(excluded)])]) + correlations + paper
     }
 
-    /// The variants, the first question's best one first.
+    /// The table of results, sorted by the first question with the best variant first.
     package var results: Table {
         let order = people.questions.first?.results.sorted { $0.value > $1.value }.map(\.variantID) ?? []
         func text(_ value: Double) -> String {
@@ -133,7 +133,7 @@ package struct PeopleSection {
             })
     }
 
-    /// The columns of the first such study, which asked the same two questions.
+    /// The ConsistI2V paper's results for the questions that this study shares with it.
     private var paper: [Block] {
         let published = PublishedResults.bundled
         let asked = [("appearance", "human_appearance_percent"), ("motion", "human_motion_percent")]

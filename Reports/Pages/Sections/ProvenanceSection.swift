@@ -1,5 +1,6 @@
 import Analysis
 
+/// Lists what is needed to reproduce the numbers: test set, protocol, code, command, weights and metric versions.
 struct ProvenanceSection: ReportSection {
     let context: ReportContext
 

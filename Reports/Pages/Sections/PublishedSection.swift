@@ -14,12 +14,12 @@ struct PublishedSection: ReportSection {
     static func published(_ name: String) -> String { "\(name) (published)" }
 }
 
-/// The effect of disabling one more part on a metric, here and in a published ablation.
+/// The effect of disabling one more component on a metric, here and in a published ablation.
 struct PublishedStep {
     let metric: MetricInfo
     /// Whether both go up, or both down.
     let agrees: Bool
-    /// For a step that does not agree.
+    /// The sentence that is printed if the step does not agree.
     let sentence: String
 
     /// Every step of a table whose two rows have values of equally many videos here.

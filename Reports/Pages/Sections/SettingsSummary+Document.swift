@@ -1,7 +1,8 @@
 import Analysis
 
+/// Presents the settings of the variants in a report.
 extension SettingsSummary {
-    /// Empty for finished videos without factors.
+    /// A paragraph on what was varied and what was fixed. It is empty for finished videos without factors.
     var paragraph: [Block] {
         let parts: KeyValuePairs = [
             "Varied:": varied.joined(separator: "; "),

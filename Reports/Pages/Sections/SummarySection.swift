@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// The first section of the details: the means of all variants in all metrics, followed by the events.
 struct SummarySection: ReportSection {
     let context: ReportContext
 
@@ -19,7 +20,7 @@ struct SummarySection: ReportSection {
         (means.map { [.table($0)] } ?? []) + EventSection(context: context).namedTables
     }
 
-    /// The label of the weights and the table of means, for a run that goes on.
+    /// The label of the weights and the table of means, for a run that is still in progress.
     var overview: [Block] {
         guard var table = means else { return [.paragraph(["None yet."])] }
         table.weightsNote = ""
@@ -32,7 +33,7 @@ struct SummarySection: ReportSection {
         return label.isEmpty ? [] : [.notice(label)]
     }
 
-    /// The table that answers first: a row for each metric, by family, and a column for each variant.
+    /// The table of means: a row for each metric, by family, and a column for each variant.
     private var means: Table? {
         let metrics = scoredMetrics
         guard !metrics.isEmpty else { return nil }
@@ -43,7 +44,7 @@ struct SummarySection: ReportSection {
             count: isPartial ? { self.comparedSamples($0) } : nil, unranked: unranked
         ) { metric, variant in
             var cell = context.cellWithInterval(metric, variant)
-            // The column N tells it.
+            // The column N already gives this count.
             if context.grid.usesSharedSamples(variant.id, in: metric) { cell.remarks.count = nil }
             return cell
         }
@@ -89,7 +90,7 @@ struct SummarySection: ReportSection {
     }
 }
 
-/// What was evaluated, and what affects the numbers.
+/// Describes the test set, the files and the notes that affect the numbers.
 struct SubjectSection: ReportSection {
     let context: ReportContext
 
@@ -140,6 +141,7 @@ extension Report {
     }
 }
 
+/// The means of the per-video metrics, with their confidence intervals.
 struct IntervalSection: ReportSection {
     let context: ReportContext
 

@@ -1,6 +1,7 @@
 import Analysis
 import Statistics
 
+/// The total scores of the VBench, VBench-Long and VBench-I2V leaderboards.
 struct TotalsSection: ReportSection {
     let context: ReportContext
 

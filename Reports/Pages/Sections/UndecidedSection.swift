@@ -1,6 +1,6 @@
 import Analysis
 
-/// For each factor and metric with an undecided comparison: what is ruled out.
+/// Lists, for each factor and metric with an undecided comparison, how large a difference is ruled out.
 struct UndecidedSection: ReportSection {
     let context: ReportContext
 

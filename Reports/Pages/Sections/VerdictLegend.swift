@@ -41,7 +41,7 @@ struct VerdictLegend {
             + " The printed intervals are not corrected, so they may still exclude zero or lie within the margin."
     }
 
-    /// Confounds have caveats of their own.
+    /// The reasons why some differences were not tested. Confounds are omitted, because they have their own caveats.
     private var reasons: [String] {
         let shortfalls = assessments.filter { !$0.isWithheld }.compactMap(\.notTested).grouped(by: \.reason)
         return shortfalls.compactMap { alike in

@@ -62,7 +62,7 @@ struct WorstCaseSection: ReportSection {
         return Table.Cell(NumberFormat.cell(value, of: metric), weights: [metric.weights])
     }
 
-    /// The worst first, and each video once.
+    /// The lowest score of each video, the worst video first.
     private var lowestScores: [LowScore] {
         var scores: [LowScore] = []
         for model in content.variants.filter(\.competes) {
@@ -83,7 +83,7 @@ struct WorstCaseSection: ReportSection {
         return scores.sorted { $0.shortfall > $1.shortfall }.uniqued(by: \.video)
     }
 
-    /// nil without videos, or without scores to order them by.
+    /// The table of the worst scores, or nil without videos or without scores to order them by.
     private var tableOfLowestScores: Table? {
         guard !content.storedVideos.isEmpty else { return nil }
         let rows = lowestScores.prefix(WorstCases.listedVideos).map { low in
