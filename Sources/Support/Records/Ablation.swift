@@ -1,4 +1,5 @@
-/// Which components of a model are on. The three of the paper's ablation (F.I., T.Cond., S.Cond.) have fields of their own.
+/// Says which components of a model are on. The three of the paper's ablation (FrameInit, T.Cond., S.Cond.) have their own
+/// fields.
 package struct Ablation: Sendable, Hashable, Codable {
     package var frameInit: Bool
     package var temporalConditioning: Bool
@@ -17,8 +18,8 @@ package struct Ablation: Sendable, Hashable, Codable {
         self.spatialConditioning = spatialConditioning
     }
 
-    /// What follows the method's name in tables, such as `w/o FrameInit & T.Cond.`; nil for the whole method. Stored ids of
-    /// variants contain it, so its words must stay.
+    /// The text that follows the method's name in tables, such as `w/o FrameInit & T.Cond.`, or nil for the full model. Stored
+    /// ids of variants contain it, so its words must not change.
     package var label: String? {
         let off = removed.map { name in
             [Component.temporalConditioning, .spatialConditioning].contains { $0.rawValue == name }
@@ -28,7 +29,7 @@ package struct Ablation: Sendable, Hashable, Codable {
         return "w/o " + (off.count > 1 ? off.dropLast().joined(separator: ", ") + " & " : "") + last
     }
 
-    /// The name of a method without these parts.
+    /// Returns the name of a method followed by `label`.
     package func title(of method: String) -> String { label.map { "\(method) \($0)" } ?? method }
 
     /// The rows of the paper's ablation table. Each lacks one more part than the row above.
@@ -82,12 +83,12 @@ extension Ablation {
         }
     }
 
-    /// The eight variants of their full design, the full model first.
+    /// The eight variants of the factorial design of the paper's components, the full model first.
     package static let factorialRows = Component.allCases.map(\.declaration).factorialRows
 }
 
 extension Ablation.Component {
-    /// A custom model that has all three of these flags needs to declare no components.
+    /// The component with its flag. A custom model that has all three of these flags does not need to declare its components.
     package var declaration: ModelComponent {
         switch self {
         case .frameInit: ModelComponent(rawValue, option: "no-frameinit")

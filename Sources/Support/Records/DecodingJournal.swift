@@ -14,7 +14,7 @@ package struct DecoderCrash: Sendable, Hashable {
 
 /// Records which files are being decoded, so that the next process knows the one that caused a crash.
 package protocol DecodingJournal: Sendable {
-    /// Those of earlier processes, by the SHA-256 of the file.
+    /// The crashes of earlier processes, by the SHA-256 of the file.
     var crashes: [String: DecoderCrash] { get }
 
     /// Lists a file for as long as `body` decodes it.

@@ -1,4 +1,5 @@
-/// What changes the numbers of a file without being visible in it. Those that the program acts on have a case.
+/// A property of a video file, or of how it was read, that can change its scores. The traits that the program acts on have
+/// their own cases, and any other is `other`.
 package enum FileTrait: Sendable, Hashable {
     /// An array of unrelated images.
     case setOfImages
@@ -8,7 +9,7 @@ package enum FileTrait: Sendable, Hashable {
     case unitRange, signedRange
     /// The order in which the axes of an array were read, such as `T×H×W×C`.
     case arrayLayout(String)
-    /// Of a generated video: its first frame does not resemble the input image.
+    /// The first frame of a generated video does not resemble the input image.
     case missesInput
     case other(String)
 }
@@ -48,7 +49,7 @@ extension FileTrait: ExpressibleByStringInterpolation {
     package init(stringLiteral text: String) { self = .other(text) }
 }
 
-/// Stores hold names, which stay when the words change.
+/// The database holds fixed names instead of descriptions, so that the wording can change.
 extension FileTrait: Codable {
     private static let names: [FileTrait: String] = [
         .setOfImages: "set_of_images", .variableFrameRate: "variable_frame_rate",
@@ -78,7 +79,7 @@ extension FileTrait: Codable {
 extension [FileTrait] {
     /// Each trait with the number of files that have it, in the order of their words.
     ///
-    /// - Parameter areThinned: whether a metric reads frames at a rate of its own; only then does a varying rate matter.
+    /// - Parameter areThinned: whether a metric samples frames at a fixed rate. Only then does a variable frame rate matter.
     package func counted(areThinned: Bool) -> [(trait: FileTrait, count: Int)] {
         filter { areThinned || $0 != .variableFrameRate }.grouped(by: \.self).map { ($0[0], $0.count) }
             .sorted { $0.trait.description < $1.trait.description }

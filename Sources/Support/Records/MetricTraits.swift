@@ -12,7 +12,7 @@ package struct MetricTraits: Sendable, Hashable {
         case percent(Double)
     }
 
-    /// A fault of a model that improves the score. A lead that it can explain is no verdict.
+    /// A fault of a model that improves the score. A lead that it can explain gets no verdict.
     package enum Defect: Sendable, Hashable {
         /// Frozen or blank videos.
         case staticVideos
@@ -20,7 +20,7 @@ package struct MetricTraits: Sendable, Hashable {
         case copies
     }
 
-    /// What it reads of a video, which decides whether the frame rate and the length matter.
+    /// The part of a video that a metric reads. It decides whether the frame rate and the length matter.
     package enum Reading: Sendable, Hashable { case video, separateFrames, firstFrame }
 
     /// Kinds of quantity that reports treat in their own way.
@@ -37,13 +37,14 @@ package struct MetricTraits: Sendable, Hashable {
     }
 
     package var margin = Margin.percent(1)
-    /// For narrow columns; nil for the title.
+    /// The title for narrow columns, or nil to use the full title.
     package var shortTitle: String?
     package var rewards: Set<Defect> = []
     package var reads = Reading.video
     package var quantity: Quantity?
 
-    /// What follows from a metric's family and inputs. A frozen video keeps its input image perfectly, and a copy its reference.
+    /// Derives default traits from a metric's family and inputs. A frozen video keeps its input image perfectly, and a copy its
+    /// reference.
     package init(family: MetricFamily?, inputs: [MetricInput]) {
         if family == .inputImage { rewards.insert(.staticVideos) }
         if inputs.contains(.referenceSet) || inputs.contains(.realClip) { rewards.insert(.copies) }
@@ -51,7 +52,7 @@ package struct MetricTraits: Sendable, Hashable {
 }
 
 extension MetricInfo {
-    /// `fvd` of `fvd@i3d-tats`.
+    /// The id without its `@` part, such as `fvd` for `fvd@i3d-tats`.
     package var name: String { String(id.prefix { $0 != "@" }) }
 
     /// Ends the id of a custom metric, whose values come from a script or a table.

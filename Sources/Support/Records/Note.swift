@@ -1,17 +1,17 @@
-/// Something that the program has to tell, from planning through the database to the terminal and the reports.
+/// A message for the user. It travels from planning through the database to the terminal and the reports.
 ///
 /// A note that changes numbers reaches the terminal, the first page and every table that shows those numbers. Any other is listed in
 /// the report's details.
 package struct Note: Sendable, Hashable, Codable {
     package enum Level: String, Sendable, Codable {
-        /// What a command is doing.
+        /// The note says what a command is doing.
         case progress
-        /// For the readers of the results. Nobody has to know it before the first video.
+        /// The note is for readers of the results. Nobody has to know it before the first video.
         case detail
         case note, warning, failure
     }
 
-    /// What a note is about. The terminal says one thing about each topic.
+    /// The subject of a note. The terminal prints one note for each topic.
     package enum Topic: Sendable, Hashable {
         case text(String)
         /// A video could not be generated, read or scored.
@@ -24,12 +24,12 @@ package struct Note: Sendable, Hashable, Codable {
         case memory
     }
 
-    /// Empty for a fact whose caveat says everything.
+    /// The message. It is empty for a fact whose caveat says everything.
     package var text: String
     package var level: Level
     /// The models and metrics whose numbers it changes; nil if it changes none.
     package var fact: ScoreFact?
-    /// nil if only notes with the same text are about the same thing.
+    /// The topic, or nil if only notes with the same text are about the same thing.
     private var sharedTopic: Topic?
 
     private enum CodingKeys: String, CodingKey { case text, level, fact }
@@ -42,7 +42,7 @@ package struct Note: Sendable, Hashable, Codable {
 
     package var topic: Topic { sharedTopic ?? .text(text) }
 
-    /// As the terminal shows it.
+    /// The note as the terminal shows it.
     package var line: String {
         switch level {
         case .progress: text
@@ -66,7 +66,7 @@ package struct Note: Sendable, Hashable, Codable {
 }
 
 extension Note {
-    /// No number means anything else because of it, as with "array read as T×H×W×C".
+    /// Creates a note that changes the meaning of no number, such as "array read as T×H×W×C".
     package static func routine(_ text: String) -> Note { Note(text, .note) }
 
     package static func warning(_ text: String) -> Note { Note(text, .warning) }

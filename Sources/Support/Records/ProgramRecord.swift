@@ -7,11 +7,11 @@ package struct SourceFile: Sendable, Hashable {
     /// The hash of a file that does not exist, or was not imported.
     package static let absent = ""
 
-    /// What tells it from the program's other files: the name of its Python module, or else `path`.
+    /// The name that tells it from the program's other files: that of its Python module, or else `path`.
     package var name: String
-    /// As seen from the script's folder, so that a project can move.
+    /// The path relative to the script's folder, so that a project can move.
     package var path: String
-    /// For a file outside the project, which stays behind when that moves.
+    /// The absolute path. It finds a file outside the project, which stays behind when the project moves.
     package var fullPath: String
     package var sha256: String
 
@@ -23,7 +23,7 @@ package struct SourceFile: Sendable, Hashable {
     }
 }
 
-/// Which floats of a model's frames are black and white.
+/// The floating-point values that mean black and white in a model's frames.
 package enum FloatRange: String, Sendable, Hashable, CaseIterable {
     case unit, signed, bytes
 
@@ -35,7 +35,7 @@ package enum FloatRange: String, Sendable, Hashable, CaseIterable {
         }
     }
 
-    /// What is recorded of a video that was read in this range.
+    /// The trait that is recorded for a video that was read in this range.
     package var trait: FileTrait {
         switch self {
         case .unit: .unitRange
@@ -50,17 +50,17 @@ package enum FloatRange: String, Sendable, Hashable, CaseIterable {
 /// Keys must be known before a worker starts, but what it imports is known only afterwards. So keys have just the name of
 /// the code, `revision`, and this record says which files that name stands for.
 package struct ProgramRecord: Sendable, Hashable {
-    /// Everything else in the key: name, version, weights and options.
+    /// The other parts of the key: name, version, weights and options.
     package var settings: [String: String]
-    /// The hash of the script if it imports none of the user's files.
+    /// The name of this state of the code. It is the hash of the script if that imports none of the user's files.
     package var revision: String
     /// Full path; nil for results of earlier versions, which recorded no imported files either.
     package var script: String?
     /// Where that path leads if the project has been moved or copied together with its results. It is not stored.
     package var movedScripts: Set<String> = []
-    /// A name occurs with several hashes after a harmless edit.
+    /// The source files. After a harmless edit, a name occurs with several hashes.
     package var files: Set<SourceFile> = []
-    /// nil until it has returned floats.
+    /// The range of the model's frames, or nil until it has returned floats.
     package var floatRange: FloatRange?
     /// Whether a run with it has come to its end.
     package var hasEnded = false
@@ -92,9 +92,9 @@ package struct ProgramRecord: Sendable, Hashable {
     }
 }
 
-/// Two versions of a source file that, by the user's word, give the same results.
+/// Two versions of a source file that the user has declared to give the same results.
 package struct HarmlessEdit: Sendable, Hashable {
-    /// `SourceFile.name`
+    /// The file's `SourceFile.name`.
     package var name: String
     package var before: String
     package var after: String

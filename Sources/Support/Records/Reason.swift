@@ -1,4 +1,4 @@
-/// What a metric may need besides the video.
+/// An input that a metric may need besides the video.
 public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case prompt, firstFrame = "first_frame", referenceSet = "reference_set"
     case objectLabel = "object_label", sceneLabel = "scene_label", realClip = "real_clip"
@@ -6,7 +6,7 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
     case objectPair = "object_pair", colorLabel = "color_label", relationshipLabel = "relationship_label"
     case styleLabel = "style_label", actionLabel = "action_label"
 
-    /// What is not there.
+    /// The words that say that this input is missing.
     package var lack: String {
         switch self {
         case .prompt: "no prompt"
@@ -25,7 +25,7 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
         }
     }
 
-    /// How it can be given.
+    /// The advice on how to provide this input.
     package var remedy: String? {
         switch self {
         case .prompt: "add prompts with --prompts FILE or in the manifest"
@@ -44,35 +44,35 @@ public enum MetricInput: String, Sendable, Codable, CaseIterable {
     }
 }
 
-/// Why there is no value. Its words are made when it is printed, and never read back.
+/// The reason why a video or a score is missing. It becomes text only when it is printed, and that text is never parsed.
 public enum Reason: Error, Sendable, Hashable {
     /// The sample lacks what the metric needs.
     case lacks(MetricInput)
-    /// The variant never had this video of the sample; those of one sample are numbered from 0.
+    /// The variant never had this video of the sample. A sample's videos are numbered from 0.
     case noVideo(variantID: String, number: Int)
-    /// Others of the report's videos were scored with the metric.
+    /// The video has not been scored with this metric, although others in the report have.
     case unscored(metric: String)
-    /// The metric cannot be had from what is there.
+    /// The metric has no value for the video, for the given reason.
     indirect case leftOut(metric: String, Reason)
-    /// The video has fewer frames than a metric or network reads; nil where that is named beside the reason.
+    /// The video has fewer frames than a metric or network reads. The name of that is nil if it is printed beside the reason.
     case tooShort(for: String?, needed: Int, found: Int)
     /// The test set, by its title, computes the metric on other categories.
     case otherSamples(testSet: String)
-    /// Two of the real clips that fit the video's name.
+    /// Several real clips fit the video's name. These are two of them.
     case severalClips(String, String)
     /// Only the user can say which real frames the video is compared with. The text has the evidence and the options.
     case openQuestion(String)
-    /// The file ended an earlier process, with the signal of this name.
+    /// Reading the file crashed an earlier process, with the signal of this name.
     case crashed(signal: String)
     /// The file has another SHA-256 than when it was recorded.
     case changed(expected: String, found: String)
     case plain(Plain)
-    /// What is wrong with one file or sample.
+    /// The reason concerns the file or sample with this name.
     indirect case about(String, Reason)
-    /// What went wrong, in the words of an error or of an earlier version.
+    /// Any other reason, in the words of an error or of an earlier version.
     case other(String)
 
-    /// Reasons without data. Stores hold their names.
+    /// The reasons without associated values. The database holds their names.
     public enum Plain: String, Sendable {
         case pending, unfinished, notStatic, onlyStatistics, fileOfImages, setOfImages, referenceOfImages
 
@@ -90,7 +90,7 @@ public enum Reason: Error, Sendable, Hashable {
         }
     }
 
-    /// What to do, where that is known.
+    /// The advice on what to do, if there is any.
     package var remedy: String? {
         switch self {
         case .lacks(let input): input.remedy
@@ -101,7 +101,7 @@ public enum Reason: Error, Sendable, Hashable {
         }
     }
 
-    /// What is the matter, without what to do.
+    /// The description of the problem, without the advice.
     package var matter: String {
         switch self {
         case .lacks(let input): input.lack
@@ -139,10 +139,10 @@ public enum Reason: Error, Sendable, Hashable {
         self == .lacks(.firstFrame) ? "\(matter); add images in the manifest" : description
     }
 
-    /// The same without the name of the file or sample.
+    /// The reason without the name of the file or sample.
     package var unnamed: Reason { if case .about(_, let reason) = self { reason } else { self } }
 
-    /// The same for a line that names the metric already.
+    /// Returns the reason without the metric's name, for a line that names the metric already.
     package func without(metric: String) -> Reason {
         switch self {
         case .tooShort(metric, let needed, let found): .tooShort(for: nil, needed: needed, found: found)
@@ -175,14 +175,14 @@ extension Reason: ExpressibleByStringInterpolation {
     public init(stringLiteral text: String) { self = .other(text) }
 }
 
-/// Files for people hold the words.
+/// Result files hold only the description, so decoding always gives `other`.
 extension Reason: Codable {
     public init(from decoder: any Decoder) throws { self = .other(try String(from: decoder)) }
     public func encode(to encoder: any Encoder) throws { try description.encode(to: encoder) }
 }
 
 extension Reason {
-    /// What it is made of, as stores keep it beside the words.
+    /// The kind and the associated values as strings, which the database keeps beside the description.
     package var parts: [String] {
         switch self {
         case .lacks(let input): ["lacks", input.rawValue]
@@ -202,7 +202,7 @@ extension Reason {
         }
     }
 
-    /// nil for parts of a kind that this version does not know.
+    /// Restores a reason from its `parts`. Returns nil for a kind that this version does not know.
     package init?(parts: some Collection<String>) {
         let (kind, rest) = (parts.first, Array(parts.dropFirst()))
         switch (kind, rest.count) {

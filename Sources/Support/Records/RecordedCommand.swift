@@ -1,6 +1,6 @@
 /// A command that fills a plan, as a value. Runs record it, and `reproduce` and advice print their commands from it.
 package struct RecordedCommand: Sendable, Hashable, Codable {
-    /// A flag has no values, and only `--reference` has several.
+    /// An option with its values. A flag has none, and only `--reference` has several.
     package struct Option: Sendable, Hashable, Codable {
         package var flag: String
         package var values: [String]
@@ -19,7 +19,7 @@ package struct RecordedCommand: Sendable, Hashable, Codable {
         }
     }
 
-    /// Such as `sweep`.
+    /// The subcommand, such as `sweep`.
     package var name: String
     package var operands: [String]
     package var options: [Option]
@@ -32,7 +32,7 @@ package struct RecordedCommand: Sendable, Hashable, Codable {
         self.options = options
     }
 
-    /// What follows the program's name.
+    /// The words that follow the program's name.
     package var arguments: [String] {
         guard operands.contains(where: { $0.hasPrefix("-") }) else {
             return [name] + operands + options.words
@@ -64,7 +64,7 @@ package struct RecordedCommand: Sendable, Hashable, Codable {
 }
 
 extension [RecordedCommand.Option] {
-    /// An option once for each value, and so not at all for none.
+    /// Creates the option once for each value that is not nil.
     package init(_ flag: String, each values: [String?]) {
         self = values.compactMap(\.self).map { RecordedCommand.Option(flag, [$0]) }
     }

@@ -1,4 +1,4 @@
-// What a plan is made of: samples, the variants that answer them, and the metrics that compare the answers.
+// The values that a plan consists of: samples, variants and descriptions of metrics.
 
 import Hashing
 
@@ -15,9 +15,9 @@ package struct Sample: Sendable, Hashable, Codable {
     package var image: String?
     /// How the input image of a finished video was found; nil if it was specified.
     package var imageGuess: ImageGuess?
-    /// Why there is no prompt although a prompt file was found.
+    /// The reason why there is no prompt although a prompt file was found.
     package var promptIssue: String?
-    /// Who made the video, where a manifest lists those of several models.
+    /// The model that made the video, if a manifest lists the videos of several models.
     package var model: String?
     /// Finished video file.
     package var video: String?
@@ -34,12 +34,12 @@ package struct Sample: Sendable, Hashable, Codable {
     package var framesPerSecond: Double?
     /// The cells of a manifest that set something for the generator, such as a negative prompt or a seed, by column.
     package var generatorColumns: [String: String] = [:]
-    /// What a manifest calls the samples that come from one source. No video or score depends on it.
+    /// The manifest's name for the group of samples that come from one source. No video or score depends on it.
     package var group: String?
     package var row = VideoRow()
 
-    /// Without the frame rate, which plans record only where it changes a score, the generator's columns, the group and
-    /// the row.
+    /// The stored fields. They omit the frame rate, which plans record only where it changes a score, and also the generator's
+    /// columns, the group and the row.
     private enum CodingKeys: String, CodingKey {
         case id, category, prompt, promptSource, image, imageGuess, promptIssue, model = "system", video,
             reference,
@@ -163,21 +163,23 @@ public struct Variant: Sendable, Codable, Hashable {
     public var contents: String?
     /// In reports: the folder that contains all videos.
     public var folder: String?
-    /// What its videos are generated with, the factors first; nil for finished videos of which nothing is known.
+    /// The settings that its videos are generated with, the factors first. It is nil for finished videos of which nothing is
+    /// known.
     package var settings: [VariantSetting]?
     /// The name without the levels of settings that vary; nil if none does.
     package var model: String?
-    /// Whether it only repeats the input image, to show what a score is worth; nil for no.
+    /// Whether it only repeats the input image, to show what a score is worth. In this and the following flags, nil means
+    /// false.
     package var isControl: Bool?
-    /// Whether the user has named it as the variant to compare with; nil for no.
+    /// Whether the user has named it as the variant to compare with.
     package var isBaseline: Bool?
-    /// Whether its name suggests that, and the user has named none; nil for no.
+    /// Whether its name suggests that it is the baseline, and the user has named none.
     package var isGuessedBaseline: Bool?
-    /// Whether it has the default value of every setting that its model varies; nil for no.
+    /// Whether it has the default value of every setting that its model varies.
     package var isDefault: Bool?
-    /// Whether it is the included model that only moves the camera; nil for no.
+    /// Whether it is the included model that only moves the camera.
     package var isSmallModel: Bool?
-    /// What its videos are generated in, where it is no full-size model among others that are; nil for the plan's arithmetic.
+    /// The arithmetic of its videos, if it is a small model in a plan with full-size ones. It is nil for the plan's arithmetic.
     package var arithmetic: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -289,7 +291,7 @@ package struct GeneratorIdentity: Sendable, Codable, Hashable {
     package static let customID = "worker"
     package static let externalID = "external"
 
-    /// Of videos that were made elsewhere.
+    /// Returns the identity of videos that were made elsewhere.
     static func external(_ settings: [String: String]) -> GeneratorIdentity {
         GeneratorIdentity(id: externalID, version: 1, settings: settings, weights: [])
     }
@@ -311,7 +313,7 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     public var decimals: Int
     /// Paper section or official implementation.
     public var source: String
-    /// nil if unknown.
+    /// The family, or nil if it is unknown.
     public var family: MetricFamily?
     /// Range of the unscaled value; nil if unknown.
     public var range: ValueRange?
@@ -337,22 +339,23 @@ public struct MetricInfo: Sendable, Codable, Hashable {
     package var identityInFloat32: String?
     /// Why the metric cannot be computed, and what to do.
     package var unavailable: Unavailability?
-    /// For metrics of pairs: how real clips were brought to the videos' form.
+    /// A description of how a paired metric's real clips were brought to the videos' form.
     public var counterpart: String?
-    /// For metrics of pairs: hash over which real clip belongs to which video.
+    /// A hash of which real clip belongs to which video, for a paired metric.
     package var pairing: String?
-    /// What a sample must have for it; nil in results of earlier versions.
+    /// The inputs that a sample must have for the metric. It is nil in results of earlier versions.
     package var inputs: [MetricInput]?
-    /// What chooses an external judge on the command line: the path of its program or settings.
+    /// The path of a custom metric's program or settings, by which the command line chooses it.
     public var program: String?
     /// The run that computed the metric, if the experiment's own command did not ask for it. Only databases of earlier versions
     /// have such metrics.
     public var carriedFrom: String?
-    /// In plans: where its per-frame values lie. nil for a metric without any, and for a custom one.
+    /// The frames that its per-frame values belong to. Only plans have it, and it is nil for a custom metric or one without
+    /// such values.
     package var frameLayout: FrameLayout?
-    /// In reports: how its curve is read. It is not stored, so that earlier runs are drawn like new ones.
+    /// The description of its curve in reports. It is not stored, so that earlier runs are drawn like new ones.
     package var frameCurve: FrameCurve?
-    /// Not stored either. nil for a metric that this program has no descriptor of.
+    /// The traits from the metric's descriptor, or nil if this program has none. They are not stored.
     package var declaredTraits: MetricTraits?
 
     private enum CodingKeys: String, CodingKey {
@@ -375,17 +378,17 @@ public struct MetricInfo: Sendable, Codable, Hashable {
         (self.weights, self.identity, self.unavailable) = (weights, identity, unavailable)
     }
 
-    /// What its scores depend on besides the sample, as stores tell them apart.
+    /// The hashes of what its scores depend on besides the sample. The database tells scores apart by it.
     package var key: String { [identity, pairing].compactMap(\.self).joined(separator: " ") }
 
-    /// What tells its scores from others: id, version and what they depend on.
+    /// The id, version and `key`, which together tell its scores from all others.
     public var column: String { "\(id) \(version) \(key)" }
 }
 
 /// Whether higher or lower values are better.
 public enum Direction: String, Sendable, Codable { case higher, lower, neither }
 
-/// What a metric measures. Tables list metrics by family, in this order.
+/// The aspect that a metric measures. Tables list metrics by family, in this order.
 public enum MetricFamily: String, Sendable, Codable, CaseIterable {
     /// Similarity to real videos.
     case realism
@@ -409,7 +412,7 @@ public struct ValueRange: Sendable, Codable, Hashable {
         self.upper = upper.flatMap { $0.isFinite ? $0 : nil }
     }
 
-    /// Ends that no value comes near are as good as open.
+    /// Treats an end of 10,000 or more in magnitude as open, because no value comes near it.
     package init(_ range: ClosedRange<Double>) {
         func closed(_ end: Double) -> Double? { abs(end) < 1e4 ? end : nil }
         self.init(lower: closed(range.lowerBound), upper: closed(range.upperBound))
@@ -420,7 +423,7 @@ public struct ValueRange: Sendable, Codable, Hashable {
 package struct Unavailability: Sendable, Codable, Hashable {
     package var reason: String
     package var remedy: String
-    /// nil in results of earlier versions.
+    /// The cause, or nil in results of earlier versions.
     package var cause: Cause?
 
     /// Why a network has no weights.

@@ -22,8 +22,8 @@ package struct RunVideo: Sendable, Hashable {
     package var file: VideoFile?
     /// Whether the variant never had this video, which is no failure of a file.
     package var isAbsent = false
-    /// What metrics read beside it; nil in runs of earlier formats, whose videos have the inputs of their samples.
-    /// Boxed, because it would be two thirds of a video, and a run has several lists of all its videos.
+    /// The inputs that metrics read with the video. It is nil in runs of earlier formats, whose videos have their samples'
+    /// inputs. It is boxed, because it would take two thirds of this struct, and a run has several lists of all its videos.
     @Boxed package var inputs: RecordedInputs? = nil
 
     package init(

@@ -1,9 +1,10 @@
 import Foundation
 
+/// The words for each kind of fact, as caveats print them.
 extension ScoreFact.Kind {
-    /// Without a capital and a full stop.
+    /// Returns the fact as a clause, without a capital or a full stop.
     ///
-    /// - Parameter owners: such as ` of “SEINE”`; empty if it holds for all variants.
+    /// - Parameter owners: words such as ` of “SEINE”`, or an empty string if the fact holds for all variants.
     package func text(owners: String = "") -> String {
         func number(_ value: Double) -> String { String(format: "%.4g", value) }
         switch self {

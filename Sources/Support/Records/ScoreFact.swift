@@ -1,10 +1,11 @@
-/// What planning or scoring has found that changes the meaning of some scores. It becomes a `Caveat` of every table that shows them.
+/// A finding of planning or scoring that changes the meaning of some scores. It becomes a `Caveat` of every table that shows
+/// them.
 package struct ScoreFact: Sendable, Hashable, Codable {
     /// Plans store some of these, so cases and labels keep their names.
     package enum Kind: Sendable, Hashable, Codable {
         // The samples.
         case alteredDataset
-        /// `--limit` or `--skip` chose them.
+        /// `--limit` or `--skip` has chosen only some of the samples.
         case subset(samples: Int, total: Int)
         /// So many samples of the test set are generated from empty text.
         case withoutPrompts(samples: Int, total: Int)
@@ -14,7 +15,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         /// Any other condition, in a few words without a capital or a full stop.
         case condition(String)
 
-        // What stands in for a published network or model.
+        // Stand-ins for a published network or model.
         /// The metric's network has demo weights, and the test set is not one of the toy sets that they were trained on.
         case toyNetworks
         case standIn(StandInModel)
@@ -30,7 +31,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case unseenFrames(after: Int)
 
         // The reference clips.
-        /// Of a control that has no model to follow, and in stored runs.
+        /// The stride is assumed. This occurs for a control that has no model to follow, and in stored runs.
         case assumedStride(Double)
         case assumedCut
         /// So many real videos end before their clips do.
@@ -64,7 +65,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
     package var variants: [String]
     /// Ids of the metrics; nil for all.
     package var metrics: [String]?
-    /// The text of its `Note`: the same with examples and advice, which the readers of a table do not need.
+    /// The text of its `Note`, which adds examples and advice that the readers of a table do not need.
     package var note: String?
 
     private enum CodingKeys: String, CodingKey { case kind, variants, metrics, note }

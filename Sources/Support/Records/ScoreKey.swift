@@ -1,6 +1,7 @@
 import Hashing
 
-/// What metrics read beside a video. Each video has its own: two variants may have other prompts for the same sample.
+/// The inputs that metrics read besides a video. Each video has its own, because two variants may have different prompts for a
+/// sample.
 package struct VideoInputs: Sendable, Hashable, Codable {
     package var prompt: String?
     /// SHA-256 of the input image.
@@ -8,7 +9,7 @@ package struct VideoInputs: Sendable, Hashable, Codable {
     package var objects: [String] = []
     package var scene: String?
     package var labels: SemanticLabels?
-    /// What the prompt or the file's path asks the camera to do.
+    /// The camera movement that the prompt or the file's path asks for.
     package var movement: CameraMovement?
     /// Identifies the frames of the reference video that paired metrics compare with.
     package var clip: String?
@@ -86,7 +87,7 @@ package struct VideoInputs: Sendable, Hashable, Codable {
 
 /// Everything that one score is computed from. A stored score is reused if, and only if, its key is equal.
 ///
-/// Names of variants, categories and paths are no part of it. The computation gets its inputs from the key, so it cannot read
+/// Names of variants, categories and paths are not part of it. The computation gets its inputs from the key, so it cannot read
 /// one that the key lacks.
 package struct ScoreKey: Sendable, Hashable {
     package let metric: String
@@ -97,13 +98,13 @@ package struct ScoreKey: Sendable, Hashable {
     package let video: String
     /// The frame rate that a file without one of its own is taken to have.
     package let assumedRate: Double?
-    /// Only those that the metric reads.
+    /// The inputs, limited to those that the metric reads.
     package let inputs: VideoInputs
     /// The video's name, for custom metrics: they are given its path.
     package let name: String?
     /// The sample's id, only where a video is skipped: the reason may name it.
     package var sample: String?
-    /// Only what the metric depends on.
+    /// The frame options, limited to those that the metric depends on.
     package var frames = FrameSelection()
 
     package init(

@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a sample asks for beyond objects and a scene: the labels of VBench's other semantic dimensions.
+/// The labels of a sample for VBench's semantic dimensions other than objects and scenes.
 package struct SemanticLabels: Sendable, Hashable, Codable {
     /// The colour of the object, such as `red`.
     package var color: String?
@@ -8,7 +8,7 @@ package struct SemanticLabels: Sendable, Hashable, Codable {
     package var coloredObject: String?
     /// Where the first of two objects is, such as `on the left of`.
     package var relationship: String?
-    /// Such as `oil painting`.
+    /// The visual style, such as `oil painting`.
     package var style: String?
     /// A class of Kinetics-400, such as `riding a bike`.
     package var action: String?
@@ -24,7 +24,7 @@ package struct SemanticLabels: Sendable, Hashable, Codable {
         self.action = action
     }
 
-    /// nil without any label, so that records without labels keep their JSON and their hashes.
+    /// These labels, or nil if there are none, so that records without labels keep their JSON and their hashes.
     package var nonEmpty: SemanticLabels? { self == SemanticLabels() ? nil : self }
 
     /// These labels, and those of `other` where there are none.
@@ -43,7 +43,7 @@ package struct SemanticLabels: Sendable, Hashable, Codable {
         return trimmed.count == 2 && !trimmed.contains("") ? trimmed : nil
     }
 
-    /// What VBench takes for the object of a prompt such as `a red car`: the prompt without articles and colour.
+    /// Returns the object of a prompt such as `a red car` by VBench's rule: the prompt without articles and colour.
     package static func object(inPrompt prompt: String, color: String) -> String {
         ["a ", "an ", color.lowercased()].reduce(prompt.lowercased()) {
             $0.replacingOccurrences(of: $1, with: "")
@@ -51,7 +51,7 @@ package struct SemanticLabels: Sendable, Hashable, Codable {
         .trimmingCharacters(in: .whitespaces)
     }
 
-    /// What VBench takes for the action of a name such as `A person is marching-0`; nil without the words `person is`.
+    /// Returns the action of a name such as `A person is marching-0` by VBench's rule, or nil without the words `person is`.
     package static func action(inName name: String) -> String? {
         let parts = String(name.lowercased().prefix { $0 != "-" }).components(separatedBy: "person is ")
         guard parts.count > 1, let action = parts.last?.prefix(while: { $0 != "_" }), !action.isEmpty else {

@@ -7,7 +7,7 @@ package enum StandInModel: String, Sendable, Hashable, Codable {
     /// A model with synthetic weights.
     case random
 
-    /// What every reader of its numbers is told, without a capital or a full stop.
+    /// The caveat for every reader of its numbers, without a capital or a full stop.
     package var caveat: String {
         switch self {
         case .small: "the small model only moves the camera; it is not the published ConsistI2V"
@@ -53,7 +53,7 @@ extension Variant {
 }
 
 extension [Variant] {
-    /// What the readers of these variants' numbers have to know about their generators.
+    /// The facts that warn of stand-in models among these variants.
     package var standInFacts: [ScoreFact] {
         var facts: [ScoreFact] = []
         for alike in grouped(by: \.standIn) {

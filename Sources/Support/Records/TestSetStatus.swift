@@ -8,10 +8,10 @@ package enum TestSetStatus: String, Sendable, Codable, CaseIterable {
     case unfinished
     case notRun = "not run"
 
-    /// What follows the name of a test set.
+    /// The words that follow the name of a test set.
     package var label: String { self == .notRun ? "not run yet" : rawValue }
 
-    /// What a reader of the test set's numbers has to know; nil if nothing.
+    /// The warning for a reader of the test set's numbers, if there is one.
     package var caution: String? {
         switch self {
         case .current, .notRun: nil

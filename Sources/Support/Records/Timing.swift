@@ -1,4 +1,4 @@
-/// What a stage of the work on a video took, or the means of several videos.
+/// The time, memory and operations of one stage of the work on a video, or their means over several videos.
 public struct Timing: Sendable, Hashable, Codable {
     /// Name of the stage, such as `generate.denoise`, `decode` or `extract.clip_vit_b32`.
     public var stage: String
@@ -17,7 +17,7 @@ public struct Timing: Sendable, Hashable, Codable {
     /// Floating-point operations of the whole stage.
     public var operations: Double?
 
-    // In reports, the operations of a forward pass stand beside the stages.
+    // `flops` and `profiledFlops` are omitted, because reports list them beside the stages.
     private enum CodingKeys: String, CodingKey {
         case stage = "name", videos, seconds, peakMemory, repetitions, operations
     }

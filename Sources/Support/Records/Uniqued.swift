@@ -1,11 +1,12 @@
+/// Removes duplicates and forms groups, in a way that keeps the order of the elements.
 extension Sequence {
-    /// The elements in their order, the first with each key.
+    /// Returns the first element with each key, in their order.
     package func uniqued<Key: Hashable>(by key: (Element) -> Key) -> [Element] {
         var seen: Set<Key> = []
         return filter { seen.insert(key($0)).inserted }
     }
 
-    /// The elements that share a key, in the order of the first ones.
+    /// Groups the elements by key. The groups are in the order of their first elements.
     package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
         var (indices, groups): ([Key: Int], [[Element]]) = ([:], [])
         for element in self {

@@ -88,6 +88,6 @@ package struct VBenchDimension: Sendable, Hashable {
     /// Ids of all metrics that measure it.
     package var allMetrics: [String] { Mode.allCases.flatMap(metrics) + [otherLongMetric].compactMap(\.self) }
 
-    /// Not limited to 0…1.
+    /// Maps `lower` to 0 and `upper` to 1. The result is not limited to 0…1.
     package func normalised(_ score: Double) -> Double { (score - lower) / (upper - lower) }
 }

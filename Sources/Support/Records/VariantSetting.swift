@@ -1,6 +1,6 @@
 /// The value that one setting has in a variant, and where that value comes from.
 package struct VariantSetting: Sendable, Hashable, Codable {
-    /// Who gave a value.
+    /// The source of a value.
     package enum Origin: String, Sendable, Hashable, Codable {
         /// The generator's own value.
         case standard = "default"
@@ -45,16 +45,16 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         }
     }
 
-    /// As on the command line, without dashes: `text-guidance`.
+    /// The name as on the command line, without dashes, such as `text-guidance`.
     package var name: String
     package var value: String
-    /// nil if it is unknown.
+    /// The source of the value, or nil if it is unknown.
     package var origin: Origin?
-    /// What names and tables call the value, if the setting is a factor: `checkpoint-500` for a long path.
+    /// The value's name in titles and tables if the setting is a factor, such as `checkpoint-500` for a long path.
     package var level: String?
-    /// nil for the settings of generators, and for values that are no factor.
+    /// The kind of factor. It is nil for the settings of generators, and for values that are not factors.
     package var kind: Kind?
-    /// nil unless the value is a checkpoint of the user's.
+    /// The checkpoint, if the value is one of the user's.
     package var checkpoint: Checkpoint?
 
     private enum CodingKeys: String, CodingKey { case name, value, origin, level, kind, checkpoint }
@@ -133,7 +133,7 @@ extension GeneratorIdentity {
     private static let internalKeys = [
         "model", "random", "first_frame_model", "first_frame_random", "first_frame_version",
     ]
-    /// The same for a custom generator.
+    /// Keys of `settings` that describe a custom generator, not a choice of the user.
     package static let internalCustomKeys = ["program", "name", "version", "weights"]
     package static let negativePromptKey = "negative_prompt"
 

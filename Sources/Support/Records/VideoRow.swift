@@ -1,4 +1,4 @@
-/// What the table of videos knows about a finished video, in addition to its sample's inputs.
+/// The facts about a finished video that the table of videos has, in addition to its sample's inputs.
 package struct VideoRow: Sendable, Hashable {
     /// Something that a video was matched with.
     package enum Link: String, Sendable, CaseIterable { case sample, prompt, image, reference }
@@ -7,7 +7,7 @@ package struct VideoRow: Sendable, Hashable {
     package enum Origin: String, Sendable {
         case stated
         case name = "equal name"
-        /// By a counter, a position or a part of the name.
+        /// The match was guessed from a counter, a position or a part of the name.
         case guessed
         /// A guess that the video's first frame has confirmed or corrected.
         case frames = "first frame"
@@ -21,7 +21,7 @@ package struct VideoRow: Sendable, Hashable {
         case absolutePaths
     }
 
-    /// Only the ids that differ from today's.
+    /// The sample's ids under earlier naming schemes, where they differ from the current id.
     package var formerIDs: [FormerNaming: String] = [:]
     /// The start and the end in its row.
     package var moment: ListedMoment?
@@ -34,9 +34,9 @@ package struct VideoRow: Sendable, Hashable {
     package var settings: [VariantSetting] = []
     /// The VBench dimensions that it is scored in; nil if no list restricts them.
     package var dimensions: [String]?
-    /// What a list of prompts calls its input image. The file may be in another folder.
+    /// The name of its input image in a list of prompts. The file may be in another folder.
     package var imageName: String?
-    /// What that list calls its sample: an id, or the path of a source video.
+    /// The name of its sample in that list: an id, or the path of a source video.
     package var listedName: String?
     package var origins: [Link: Origin] = [:]
 

@@ -12,7 +12,7 @@ public enum Provenance: String, Sendable, Codable, Hashable, CaseIterable {
     /// Numbers derived from tensor names. Results are meaningless.
     case synthetic
 
-    /// nil for none.
+    /// Returns the least meaningful origin among some weights, or nil if there are none.
     package static func worst(_ weights: [WeightIdentity]) -> Provenance? {
         allCases.last { candidate in weights.contains { $0.provenance == candidate } }
     }

@@ -24,7 +24,7 @@ package enum FrameAxis: String, Sendable, Hashable, Codable {
 
 /// Which parts of a metric's scores are per-frame values. Plans store it, so that the SQL views can read it.
 package struct FrameLayout: Sendable, Hashable, Codable {
-    /// By the name of the part.
+    /// The frames that each part's values belong to, by the name of the part.
     package var axes: [String: FrameAxis]
     /// The length of the clips, for a metric that scores each clip like a whole video. A part then lists the values of one clip
     /// after another, and the part `clipStartsPart` has the first frame of each.
@@ -64,9 +64,9 @@ package struct FrameCurve: Sendable, Hashable {
     }
 
     package var part: String
-    /// Follows the metric's title, such as ` with frame 0`.
+    /// The text that follows the metric's title, such as ` with frame 0`.
     package var titleSuffix: String
-    /// nil if the values are in the metric's own unit and direction.
+    /// The measured quantity, or nil if the values are in the metric's own unit and direction.
     package var quantity: Quantity?
     /// Whether a value v is an error in 8-bit pixel values, which the metric reports as (255 - v) / 255.
     package var isPixelError: Bool

@@ -44,7 +44,7 @@ public struct FrameOptions: Sendable, Hashable {
 
     private struct Entry: Hashable {
         let option: Option
-        /// nil for all models.
+        /// The model that the value applies to, or nil for all models.
         let model: String?
         let value: String
     }
@@ -78,7 +78,7 @@ public struct FrameOptions: Sendable, Hashable {
         }
     }
 
-    /// What was given for an option, in the form that `add` reads; nil if nothing.
+    /// Returns the values of an option in the form that `add` reads, or nil if none was given.
     package func text(of option: Option) -> String? {
         let values = entries.filter { $0.option == option }.map {
             ($0.model.map { $0 + "=" } ?? "") + $0.value

@@ -1,4 +1,4 @@
-/// How `--protocol common` reduces one video to the moments and the picture that all videos of its sample have.
+/// Describes how `--protocol common` reduces a video to the length, frame rate and size that all videos of its sample can have.
 ///
 /// It applies after any crop, and to the reference frames of the video too. No frame is repeated, interpolated or enlarged.
 package struct FrameReduction: Sendable, Hashable, Codable {

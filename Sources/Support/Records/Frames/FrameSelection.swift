@@ -14,14 +14,14 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     package var offset: Int?
     /// How many frames at the start of the video the model was given. Paired metrics skip them.
     package var conditioningFrames: Int?
-    /// The same at the end of the video.
+    /// The number of frames at the end of the video that the model was given.
     package var lastConditioningFrames: Int?
     package var referenceRate: Double?
     package var referenceCrop: FrameCrop?
     /// Frames of the reference video per frame of the video.
     package var referenceStride: Double?
     package var referenceFit: Fit?
-    /// What `--protocol common` keeps of the cropped video. No option of a model sets it.
+    /// The reduction that `--protocol common` applies to the cropped video. No option of a model sets it.
     package var reduction: FrameReduction?
 
     private enum CodingKeys: String, CodingKey {
@@ -33,7 +33,8 @@ package struct FrameSelection: Sendable, Hashable, Codable {
 
     package var isDefault: Bool { self == FrameSelection() }
 
-    /// What the scores of a metric can depend on. Custom metrics open the file themselves, so nothing applies to them.
+    /// Returns the part of the selection that a metric's scores can depend on. Custom metrics open the file themselves, so
+    /// nothing applies to them.
     package func restricted(to metric: MetricInfo, reading inputs: [MetricInput]) -> FrameSelection {
         guard metric.program == nil else { return FrameSelection() }
         if inputs.contains(.realClip) { return self }
@@ -172,7 +173,7 @@ extension FrameCrop: CustomStringConvertible {
     }
 }
 
-/// A `FrameSelection` for one pair of files: the frame of the reference video that each frame of the video is compared with.
+/// Applies a `FrameSelection` to one video and its reference: it gives the reference frame that each frame is compared with.
 ///
 /// Frames of the reference are counted within the clip that the test set's protocol takes from it.
 package struct FramePairing: Sendable, Hashable {

@@ -56,7 +56,7 @@ extension TimeWindows {
 }
 
 extension FramePairing {
-    /// Frames of the video from one compared pair to the next.
+    /// The number of video frames from one compared pair to the next.
     package var pairSpacing: Double { max(1, 1 / step) }
 
     /// Pair k belongs to the frame that is nearest to (`pairStart` + k) × `pairSpacing`.

@@ -37,29 +37,30 @@ package struct Moment: Sendable, Hashable {
         return number
     }
 
-    /// What follows `#` in the path of a moment: `frames=100-149`, `ms=12500-15000`, or `ms=12500-` without an end.
+    /// The text that follows `#` in the path of a moment: `frames=100-149`, `ms=12500-15000`, or `ms=12500-` without an end.
     package var fragment: String { "\(unit.rawValue)=\(start)-\(end?.description ?? "")" }
 
     /// The first value after the moment; nil without an end.
     package var stop: Int? { end.map { unit == .frames ? $0 + 1 : $0 } }
 }
 
-/// What a row of a table says about the start and the end of its clip. Its video may be cut to them already.
+/// The start and end of a clip as a row of a table gives them. The row's video may be cut to them already.
 package struct ListedMoment: Sendable, Hashable {
     /// How sure it is that the columns mean a moment, and in which unit.
     package enum Certainty: Sendable, Comparable {
-        /// A single number under a header such as `time`.
+        /// The row has a single number under a header such as `time`.
         case faint
-        /// Under headers such as `start` and `end`, or a pair of rising numbers.
+        /// The headers are vague, such as `start` and `end`, or the row just has a pair of rising numbers.
         case doubtful
-        /// Under headers such as `start_time`.
+        /// The headers are clear, such as `start_time`.
         case plain
-        /// By `--column`.
+        /// The user has named the columns with `--column`.
         case stated
     }
 
+    /// One way to declare the columns with `--column`.
     package struct Statement: Sendable, Hashable {
-        /// Such as `seconds`.
+        /// The unit of the columns, such as `seconds`.
         package var unit: String
         /// The header of each column, by the name of its role.
         package var headers: [String: String]
@@ -70,7 +71,7 @@ package struct ListedMoment: Sendable, Hashable {
         }
     }
 
-    /// One for each unit that the cells may have; none if they cannot be read.
+    /// The possible moments, one for each unit that the cells may have. The list is empty if they cannot be read.
     package var readings: [Moment] = []
     package var certainty: Certainty
     package var table: String

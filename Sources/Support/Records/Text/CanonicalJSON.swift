@@ -2,7 +2,7 @@ import Foundation
 
 /// JSON that is always the same for the same value: sorted keys, unescaped slashes.
 package enum CanonicalJSON {
-    /// The format of files for people: one field per line, keys in snake case.
+    /// The layout: one line, one field per line, or one field per line with keys in snake case.
     package enum Form: Sendable { case dense, readable, readableSnakeCase }
 
     package static func encoder(_ form: Form = .dense) -> JSONEncoder {

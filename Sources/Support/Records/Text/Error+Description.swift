@@ -1,5 +1,6 @@
 import Foundation
 
+/// Turns errors into short texts for users.
 extension Error {
     /// The path and the system's reason for one of Foundation's errors, whose own description lists domains and codes. nil for
     /// all other errors.

@@ -1,4 +1,4 @@
-/// A JSON object that is written in place. Keys of nil are left out.
+/// A JSON object that is written as a dictionary literal. Keys whose value is nil are omitted.
 package struct JSONObject: Encodable, ExpressibleByDictionaryLiteral {
     private var fields: [String: any Encodable]
 

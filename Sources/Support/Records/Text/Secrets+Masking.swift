@@ -1,5 +1,6 @@
 import Foundation
 
+/// Replaces credentials in texts with a mask, before these are stored or shown.
 extension Secrets {
     /// The text without these secrets. Each has its own mask, so that variants which differ in one keep different names.
     package static func masking(_ secrets: [String], in text: String) -> String {
@@ -36,7 +37,7 @@ extension Secrets {
         return result
     }
 
-    /// As it is, in JSON, and in a quoted command in JSON.
+    /// Returns the ways in which a secret may be written: as it is, quoted for a shell, and each of these escaped for JSON.
     package static func spellings(of secret: String) -> [String] {
         let inShell = secret.replacing("'", with: #"'\''"#)
         let inJSON = [secret, inShell].map { $0.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") }
@@ -46,7 +47,7 @@ extension Secrets {
     private static func isWholeValue(_ range: Range<String.Index>, in text: String) -> Bool {
         let before = text[..<range.lowerBound].last ?? " "
         let after = text[range.upperBound...].first ?? " "
-        // After a colon, a number may be one of JSON.
+        // After a colon, only a password in a URL is masked, because the value could be a number in JSON.
         if before == ":" { return after == "@" }
         return "\"'= ".contains(before) && !after.isLetter && !after.isNumber && after != "_"
     }

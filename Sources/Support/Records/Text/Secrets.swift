@@ -4,23 +4,23 @@ import Foundation
 ///
 /// Only what is clearly a credential counts: models also have options such as `max_tokens`, `id_token` or a trigger word in `token`.
 package enum Secrets {
-    /// What is shown in place of one.
+    /// The text that is shown in place of a credential.
     package static let mask = "***"
-    /// A shorter one may also be a part of a hash or of a word.
+    /// The least length at which a secret is masked anywhere. A shorter one may also be part of a hash or of a word.
     static let shortestUnique = 8
 
     private static let passwordWords: Set = [
         "password", "passwd", "passphrase", "secret", "apikey", "credential", "credentials", "authorization",
     ]
     private static let keyWords: Set = ["key", "token", "auth"]
-    /// These make a credential of a key or token.
+    /// Words that mark a key or token as a credential, as in `api_key`.
     private static let accessWords: Set = [
         "api", "access", "auth", "oauth", "bearer", "refresh", "session", "secret", "private", "subscription",
         "hf", "hub", "huggingface", "openai", "anthropic", "gemini", "google", "aws", "azure", "github",
         "wandb",
         "replicate", "fal", "runway", "kling", "luma", "stability", "dashscope",
     ]
-    /// These make a part of a model of it.
+    /// Words that mark a key or token as part of a model, as in `eos_token`.
     private static let modelWords: Set = [
         "id", "trigger", "placeholder", "special", "class", "start", "end", "bos", "eos", "pad", "max", "num",
         "dict", "ckpt", "checkpoint", "weight", "weights", "model", "ema", "cache", "prompt", "image",
@@ -58,7 +58,8 @@ package enum Secrets {
         return (passwords.filter(isPassword) + keys.filter(isKey) + assigned.map(\.value)).uniqued()
     }
 
-    /// What a message should not show. A needless mask costs less than a needless refusal, so any long value of a credential counts.
+    /// Returns the texts to mask in a message. A needless mask costs less than a needless rejection of an option, so any long
+    /// value after a credential's name counts.
     static func suspected(inMessage text: String) -> [String] {
         let assigned = assignments(in: text).filter { assignment in
             namesCredential(words(of: assignment.name)) && assignment.value.count >= shortestUnique
@@ -145,13 +146,14 @@ package enum Secrets {
         return !isOfModel && longestRun.count >= 20 && longestRun.contains(where: \.isNumber)
     }
 
-    /// A service makes its keys of random characters. So a number is none, and neither are words such as `not-needed`.
+    /// Whether a value looks like a service's key, which has random characters. Numbers and words such as `not-needed` do not.
     private static func isKey(_ value: String) -> Bool {
         let isNumber = value.wholeMatch(of: #/[+-]?[0-9]*\.?[0-9]+(e[+-]?[0-9]{1,2})?/#) != nil
         return !isReference(value) && !isNumber && !runs(of: value).allSatisfy { isWord($0) || isFiller($0) }
     }
 
-    /// People choose passwords, so any text may be one unless it only describes one, as `your-password` does.
+    /// Whether a value may be a password. People choose these, so any text may be one unless it is a placeholder like
+    /// `your-password`.
     private static func isPassword(_ value: String) -> Bool {
         let runs = runs(of: value)
         let describes =

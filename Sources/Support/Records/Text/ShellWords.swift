@@ -4,7 +4,7 @@ package struct ShellWords: Sendable, Equatable {
 
     package init(_ words: [String]) { self.words = words }
 
-    /// - Returns: nil for quotes that do not end.
+    /// Splits a command line into words. Returns nil if a quote is not closed, or if it ends with a backslash.
     package init?(parsing text: String) {
         var words: [String] = []
         var word: String?
@@ -43,8 +43,9 @@ package struct ShellWords: Sendable, Equatable {
 
 }
 
+/// Quotes text for a POSIX shell.
 package enum ShellText {
-    /// One word so that a shell reads it back.
+    /// Quotes a word where necessary, so that a shell reads it back unchanged.
     package static func quoted(_ word: String) -> String {
         let isPlain =
             !word.isEmpty
