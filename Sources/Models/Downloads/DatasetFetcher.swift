@@ -7,7 +7,7 @@ import Hashing
 package struct DatasetArchive: Sendable {
     package let file: HubFile
     package let size: Int?
-    /// nil if no hash is known to us; the hash that the hub reports is then compared.
+    /// The expected SHA-256. If it is nil, the hash that the hub reports is compared instead.
     package let sha256: String?
 
     package init(_ file: HubFile, size: Int? = nil, sha256: String? = nil) {
@@ -19,15 +19,15 @@ package struct DatasetArchive: Sendable {
     package var name: String { file.path.split(separator: "/").last.map(String.init) ?? file.path }
 }
 
-/// What fetching one archive did.
+/// The result of fetching one archive.
 package struct FetchedArchive: Sendable {
-    /// What the archive's SHA-256 was compared with.
+    /// The source of the hash that the archive's SHA-256 was compared with.
     package enum Verification: String, Sendable, Codable {
         /// The hash that comes with the test set.
         case pinned
         /// The hash that the hub reports. This detects a damaged transfer, but not a changed copy.
         case hub
-        /// Nothing; only the checksums of the ZIP members were compared.
+        /// No hash was available. Only the checksums of the ZIP members were compared.
         case unverified
     }
 
@@ -46,6 +46,7 @@ package struct FetchedArchive: Sendable {
 /// Downloads are kept in the hidden folder `.i2vbench-downloads` until they are unpacked. A receipt then takes their place,
 /// so that an archive is downloaded again only if some of its files are missing.
 package struct DatasetFetcher {
+    /// The record of an unpacked archive, which is kept in place of the download.
     private struct Receipt: Codable {
         var sha256: String
         var verification: FetchedArchive.Verification
@@ -172,7 +173,7 @@ package struct DatasetFetcher {
         }
     }
 
-    /// What the hub says of the archive; nil if the endpoint serves plain files.
+    /// Returns the hub's metadata of the archive, or nil if the endpoint serves plain files.
     private func metadata(of archive: DatasetArchive) throws -> HubMetadata? {
         do {
             return try connection.client.persist(connection.settings.retry, report: connection.report) {

@@ -4,7 +4,7 @@ import Foundation
 
 /// A disk that has too little free space for the weights that are to be downloaded to it.
 package struct DiskShortage: Sendable, Equatable {
-    /// A cache on that disk.
+    /// The folder of a cache on that disk.
     package let folder: String
     /// Bytes of the weights, and of whatever else is written to the same disk.
     package let needed: Int
@@ -20,7 +20,7 @@ package struct DiskShortage: Sendable, Equatable {
             self.bytes = bytes
         }
 
-        /// The same number for all folders of one file system.
+        /// The device number, which is equal for all folders of one file system.
         fileprivate var disk: dev_t {
             var status = stat()
             var place = URL(fileURLWithPath: folder).standardizedFileURL.path
@@ -52,7 +52,7 @@ package struct DiskShortage: Sendable, Equatable {
         return nil
     }
 
-    /// What each cache still needs. The bytes of interrupted downloads are there already.
+    /// Returns the bytes that each cache still needs, without those that interrupted downloads have already written.
     private static func demands(of files: [OfficialFile], _ locator: WeightLocator) -> [Demand] {
         var ownBytes = 0
         var hubBytes = 0

@@ -1,6 +1,7 @@
 import Foundation
 import Tensor
 
+/// A failure to download, import, export or verify weights or a dataset.
 public enum DownloadError: UserFacingError, Sendable, Equatable {
     case unavailable(id: String, attempts: [Attempt], advice: String)
     /// The downloaded file differs from the published one. It was deleted.
@@ -13,6 +14,7 @@ public enum DownloadError: UserFacingError, Sendable, Equatable {
     case setting(name: String, value: String, expected: String)
     case bundle(path: String, expected: String, found: String, advice: String)
 
+    /// One source that was tried, and the reason why it failed.
     public struct Attempt: Sendable, Hashable {
         public let source: String
         public let reason: String
@@ -76,6 +78,7 @@ extension DownloadError {
     }
 }
 
+/// Formats numbers of bytes for people.
 package enum ByteText {
     /// Formats a number of bytes: `1536` gives `1.5 KiB`.
     package static func text(_ bytes: Int) -> String {

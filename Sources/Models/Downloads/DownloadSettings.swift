@@ -69,7 +69,7 @@ package struct DownloadSettings: Sendable {
         }
     }
 
-    /// The machine's certificates where they are not at Debian's place, which the packed libcurl knows.
+    /// The system's certificate file, if it is not at Debian's path. The bundled libcurl knows only that path.
     private static var machineCertificates: String? {
         let places = [
             "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
@@ -93,7 +93,7 @@ package struct DownloadSettings: Sendable {
         return trimmed
     }
 
-    /// A token goes into a header field, where a line break would begin another one.
+    /// Trims and checks a token. It goes into an HTTP header, where a line break would begin another header.
     private static func cleanToken(_ text: String, name: String) throws -> String? {
         let token = text.trimmingCharacters(in: .whitespacesAndNewlines)
         guard token.unicodeScalars.allSatisfy({ $0.isASCII && $0.value > 32 && $0.value < 127 }) else {

@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Hashing
 
-/// What downloads need of the file system, with errors for people.
+/// The file operations of downloads. Their errors are worded for users.
 enum FileSystem {
     /// Bytes of a file, following links; nil when there is none.
     static func size(_ path: String) -> Int? {
@@ -36,8 +36,8 @@ enum FileSystem {
         try writing { try PartialFile.write(Data(text.utf8), to: path) }
     }
 
-    /// Links `path` to a file in the same tree by a relative path, as the hub's cache does. Where the file system has no such
-    /// links, it is the same file or a copy.
+    /// Creates a relative symbolic link at `path`, as the hub's cache does. If the file system has no symbolic links, it makes
+    /// a hard link or a copy.
     static func link(_ path: URL, to target: URL) throws {
         try createFolder(of: path.path)
         let from = path.deletingLastPathComponent().standardizedFileURL.pathComponents
@@ -89,7 +89,7 @@ enum FileSystem {
         return target
     }
 
-    /// Follows links.
+    /// Whether two paths have the same contents, following links.
     private static func haveEqualContents(_ first: String, _ second: String) -> Bool {
         let paths = [first, second].map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }
         return paths[0] == paths[1] || FileManager.default.contentsEqual(atPath: paths[0], andPath: paths[1])
@@ -99,7 +99,7 @@ enum FileSystem {
         (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) != nil
     }
 
-    /// Puts failures to write into words for people.
+    /// Runs `body`, and converts its write failures into a `DownloadError`.
     ///
     /// - Parameter count: bytes that still have to be written.
     static func writing<Result>(_ count: @autoclosure () -> Int = 1, _ body: () throws -> Result) throws
@@ -114,7 +114,7 @@ enum FileSystem {
         }
     }
 
-    /// Free bytes for this user where `path` is to be.
+    /// Returns the free bytes for this user on the disk of `path`, which need not exist yet.
     static func availableBytes(_ path: String) -> Int? {
         var place = path
         while !place.isEmpty, PathKind(at: place) == nil { place = place.parentFolder }
@@ -123,7 +123,7 @@ enum FileSystem {
         return Int(status.f_bavail) * Int(status.f_frsize)
     }
 
-    /// An error of the system, in words; by default the last.
+    /// Converts a system error number, by default `errno`, into a `DownloadError`.
     static func failure(_ path: String, _ number: Int32 = errno, writing count: Int = 1) -> DownloadError {
         if [ENOSPC, EDQUOT].contains(number) {
             return .noSpace(path: path, needed: count, available: availableBytes(path))
@@ -138,7 +138,7 @@ enum FileSystem {
     private static let advice =
         "choose another one (for weights, set I2VBENCH_CACHE and HF_HUB_CACHE)."
 
-    /// The incomplete files beside `path`: one for each machine that began it, and the one of Python's hub client.
+    /// Returns the incomplete downloads of `path`: one for each machine that began it, and that of Python's hub client.
     static func incomplete(of path: String) -> [String] {
         let name = path.split(separator: "/").last.map(String.init) ?? path
         let present = (try? FileManager.default.contentsOfDirectory(atPath: path.parentFolder)) ?? []
@@ -149,16 +149,16 @@ enum FileSystem {
     }
 }
 
-/// Keeps two processes from writing the same file: the second one waits and finds it done.
+/// Keeps two processes from downloading the same file: the second one waits, and then finds the file complete.
 ///
-/// A lock of the system (`flock`) on a file that stays behind, as Python's `filelock` takes it; it ends with the
-/// process that holds it, however that ends. Disks without locks, or with locks that hold on one machine alone, let several
-/// processes go on: each writes an incomplete file of its own, and the last one to finish counts.
+/// It uses `flock` on a lock file that is never removed, as Python's `filelock` does. The lock ends with its process, even
+/// after a crash. On disks without locks, or with locks that hold on one machine only, several processes proceed. Each writes
+/// its own incomplete file, and the last to finish wins.
 final class DownloadLock {
     private let descriptor: Int32
     private var isHeld = true
 
-    /// This machine, whatever its containers are called.
+    /// An id of this machine. It comes from the boot id, so it is the same in all of the machine's containers.
     private static let machine =
         (try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)).map {
             String($0.prefix(8))
@@ -167,10 +167,10 @@ final class DownloadLock {
 
     private static var unique: String { String(UUID().uuidString.prefix(8)).lowercased() }
 
-    /// Seconds after which another machine has given up a file that does not grow.
+    /// The seconds without growth after which another machine's incomplete file counts as abandoned.
     private static let patience = 600.0
 
-    /// The bytes of `path` that have arrived. Goes on with what earlier processes left, on other machines, too.
+    /// Opens the incomplete file of `path`. It resumes one that an earlier process has left, also on another machine.
     func partial(of path: String) throws -> PartialFile {
         let own = "\(path).\(isHeld ? Self.machine : Self.unique).incomplete"
         let left = FileSystem.incomplete(of: path).first { other in

@@ -7,7 +7,8 @@ struct Credential: Sendable {
     let token: String
 }
 
-/// Follows redirects with care: the token goes to the server that it belongs to and to no other.
+/// Sends GET and HEAD requests, follows their redirects, and retries them. The token is sent only to the server that it belongs
+/// to.
 struct HTTPClient {
     var transport = HTTPTransport()
     let servers: ServerWatch
@@ -17,8 +18,8 @@ struct HTTPClient {
 
     /// Fetches an address and hands the body of the final answer to `receiver`.
     ///
-    /// - Parameter receiver: nil to ask for the head alone. That ends at the redirect to the server that keeps a file's bytes,
-    ///   because what a hub says of the file comes with it.
+    /// - Parameter receiver: nil to send a HEAD request. That stops at the hub's redirect to the server with the file's bytes,
+    ///   because this redirect carries the file's metadata.
     func get(
         _ address: WebAddress, credential: Credential?, headers: [String] = [],
         receiver: ResumableDownload?
@@ -27,7 +28,7 @@ struct HTTPClient {
         guard head.status == 401, credential != nil else { return head }
         // The hub refuses an expired token even for public files.
         let anonymous = try follow(address, credential: nil, headers: headers, receiver: receiver)
-        // If the file needs a login, the first answer says what is wrong with this one.
+        // If the file needs a login, the first answer says what is wrong with the token.
         return anonymous.status == 401 ? head : anonymous
     }
 
@@ -42,7 +43,7 @@ struct HTTPClient {
                 fields.append("Authorization: Bearer \(credential.token)")
             }
             var head = try send(to: address, headers: fields, receiver: receiver)
-            // What the hub said of the file comes with its redirect.
+            // The hub's metadata of the file comes with its redirect, so it is carried over.
             for name in ["x-repo-commit", "x-linked-etag", "x-linked-size"] where head.fields[name] == nil {
                 head.fields[name] = previous?.fields[name]
             }
@@ -50,7 +51,7 @@ struct HTTPClient {
             let next = try address.redirected(to: location)
             if next.origin != address.origin {
                 if receiver == nil, head["x-linked-etag"] != nil { return head }
-                // A server that another one leads back to does not get it either.
+                // The token is dropped for good, even if a later redirect leads back to its server.
                 credential = nil
             }
             (previous, address) = (head, next)
@@ -75,7 +76,8 @@ struct HTTPClient {
 
     /// Repeats an attempt where the server is busy or the connection breaks.
     ///
-    /// - Parameter progress: grows with what attempts achieve; only those that achieve nothing count.
+    /// - Parameter progress: returns a number that grows as data arrives. Only attempts without progress count towards the
+    ///   limit.
     func persist<Result>(
         _ retry: RetryPolicy, report: (DownloadEvent) -> Void, progress: () -> Int = { 0 },
         _ attempt: () throws -> Result
@@ -141,7 +143,7 @@ struct WebAddress: Sendable, Equatable {
 
     var text: String { url.absoluteString }
 
-    /// Without what may be a signature.
+    /// The address without its query, which may contain a signature.
     var shown: String { text.split(separator: "?").first.map(String.init) ?? text }
 
     private var isEncrypted: Bool { url.scheme?.lowercased() == "https" }
@@ -173,7 +175,7 @@ struct WebAddress: Sendable, Equatable {
 /// Status and header fields of an answer.
 struct HTTPResponseHead: Sendable, Equatable {
     let status: Int
-    /// By lower-case name; of repeated fields the last.
+    /// The header fields by lower-case name. If a field is repeated, the last one counts.
     fileprivate(set) var fields: [String: String] = [:]
 
     /// - Parameter line: `HTTP/1.1 200 OK`.
@@ -190,7 +192,7 @@ struct HTTPResponseHead: Sendable, Equatable {
 
     subscript(_ name: String) -> String? { fields[name] }
 
-    /// Where the answer sends the client instead.
+    /// The target of a redirect, or nil for any other answer.
     var redirect: String? { [301, 302, 303, 307, 308].contains(status) ? self["location"] : nil }
 
     var contentLength: Int? { self["content-length"].flatMap { Int($0) } }
@@ -203,17 +205,17 @@ struct HTTPResponseHead: Sendable, Equatable {
         return (match.1.flatMap { Int($0) }, Int(match.2))
     }
 
-    /// What `If-Range` can name: a strong ETag, or else the date of the last change.
+    /// The value for an `If-Range` header: a strong ETag, or else the date of the last change.
     var validator: String? {
         if let etag = self["etag"], !etag.hasPrefix("W/") { return etag }
         return self["last-modified"]
     }
 
-    /// A page for people in place of a file, as captive portals and expired links give.
+    /// Whether the answer is an HTML page instead of a file, as captive portals and expired links give.
     var isWebPage: Bool { self["content-type"]?.lowercased().hasPrefix("text/html") == true }
 
-    /// Seconds that the server asks to wait; dates are not read. The hub tells in `RateLimit: "resolvers";r=0;t=SECONDS` when
-    /// the next requests are free.
+    /// The seconds that the server asks to wait. Dates are not read. The hub states them in `RateLimit:
+    /// "resolvers";r=0;t=SECONDS`.
     var retryAfter: Double? {
         if let seconds = self["retry-after"].flatMap({ Double($0) }) { return seconds }
         guard status == 429, let match = self["ratelimit"]?.firstMatch(of: #/;\s*t=(\d+)/#) else {
@@ -226,11 +228,11 @@ struct HTTPResponseHead: Sendable, Equatable {
 /// Why one source did not give a file. Another attempt or another source may.
 struct TransferFailure: Error {
     enum Kind: Sendable {
-        /// Worth another attempt: lost connections, busy servers.
+        /// The failure is temporary, like a lost connection or a busy server, and is worth another attempt.
         case passing
         /// No connection was made; worth another attempt only if the server has answered before.
         case unreachable
-        /// The answer stands: no such file, no permission.
+        /// The failure is permanent, like a missing file or permission.
         case final
         /// The proxy lets no request through to this server.
         case refusedByProxy
@@ -239,7 +241,7 @@ struct TransferFailure: Error {
     let reason: String
     var kind = Kind.final
     var retryAfter: Double?
-    /// The server that was asked and has not even begun an answer. After a redirect, it is not the one of the source.
+    /// The server that was asked and did not even begin an answer. After a redirect, it is not the source's server.
     var unansweredBy: WebAddress?
     /// Whether the server had answered, and then failed through all retries.
     var isOutage = false
@@ -249,7 +251,7 @@ struct TransferFailure: Error {
     /// Whether the request has not reached the server.
     var isSilence: Bool { kind == .unreachable || kind == .refusedByProxy }
 
-    /// What a proxy's own answer means.
+    /// Creates the failure for an error status that a proxy has sent.
     init(proxyStatus status: Int, for address: WebAddress) {
         let refusal = "the proxy refuses \(address.host) (\(status))"
         switch status {
@@ -269,7 +271,7 @@ struct TransferFailure: Error {
         return attempt
     }
 
-    /// How libcurl ended.
+    /// Creates the failure for an error code of libcurl.
     init(_ code: CURLcode) {
         let text = String(cString: curl_easy_strerror(code))
         switch code {
@@ -294,7 +296,7 @@ struct TransferFailure: Error {
         }
     }
 
-    /// What a status other than success means.
+    /// Creates the failure for an HTTP status other than success.
     init(status head: HTTPResponseHead, hasToken: Bool) {
         let code = head.status
         let isPassing = [408, 425, 429, 500, 502, 503, 504].contains(code)
@@ -305,7 +307,7 @@ struct TransferFailure: Error {
         if isPassing { retryAfter = head.retryAfter }
     }
 
-    /// For a server that gives no reason.
+    /// Words the failure for a server that gives no message.
     private static func guess(at head: HTTPResponseHead, isPassing: Bool, hasToken: Bool) -> String {
         let code = head.status
         return switch code {

@@ -7,7 +7,7 @@ import Foundation
 /// The body is handed over while it arrives, and nothing more is read until that returns, so memory stays flat
 /// however slow the disk is. Foundation's URLSession on Linux queues without bound instead.
 struct HTTPTransport: Sendable {
-    /// Seconds until a connection has to stand, and without a byte until it counts as lost.
+    /// The seconds allowed for connecting, and the seconds without data after which a connection counts as lost.
     var connectSeconds = 20
     var stallSeconds = 30
     /// Seconds until an answer has to be complete; 0 for no other limit than the two above.
@@ -42,9 +42,9 @@ struct HTTPTransport: Sendable {
         curl_shim_set_headers(handle, list)
         curl_shim_set_number(handle, CURLOPT_NOBODY, receiver == nil ? 1 : 0)
         curl_shim_set_number(handle, CURLOPT_FOLLOWLOCATION, 0)
-        // Signals are the command's own.
+        // The command handles signals itself, so libcurl must not.
         curl_shim_set_number(handle, CURLOPT_NOSIGNAL, 1)
-        // Does not wait for a name server that is silent, too.
+        // An aborted request should not wait for a silent name server.
         curl_shim_set_quick_exit(handle)
         curl_shim_set_number(handle, CURLOPT_CONNECTTIMEOUT, connectSeconds)
         curl_shim_set_number(handle, CURLOPT_TIMEOUT, answerSeconds)
@@ -86,7 +86,8 @@ struct HTTPTransport: Sendable {
     }
 }
 
-/// One request under way: gathers the head, passes the body on, keeps the first error of the receiver.
+/// The state of one request in progress. It collects the headers, passes the body to the receiver, and keeps the receiver's
+/// error.
 final class HTTPExchange {
     let receiver: ResumableDownload?
     let isCancelled: () -> Bool
@@ -142,7 +143,7 @@ final class HTTPExchange {
         }
     }
 
-    /// The answer, once libcurl is done.
+    /// Returns the response's head once libcurl is done, or throws the failure.
     func finish(_ code: CURLcode, from address: WebAddress) throws -> HTTPResponseHead {
         if let error { throw error }
         if let head, isHeadComplete, code == CURLE_OK || isDeclined { return head }

@@ -1,22 +1,26 @@
 import Files
 import Foundation
 
-/// Brings one file into a `PartialFile`, going on where a lost connection or an earlier process left off.
+/// Downloads one file into a `PartialFile`, and resumes where a lost connection or an earlier process left off.
+///
+/// It asks for the missing bytes with an HTTP `Range` header. It starts again from zero unless it can tell that the bytes on
+/// disk belong to the same version of the file, by a final hash check or by the server's ETag or date.
 final class ResumableDownload {
+    /// The address of the file, and what is known about it in advance.
     struct Source {
         let address: WebAddress
         var credential: Credential?
         var size: Int?
-        /// Whether the bytes that are there belong to the same content whatever the server says, because a hash
-        /// will be compared in the end.
+        /// Whether a hash will be checked at the end. If so, the bytes on disk can be resumed without asking whether the file
+        /// has changed on the server.
         var isIdentified: Bool
     }
 
-    /// What the bytes that are there are the beginning of, or the whole, as the server told it. Noted beside them, so that a
-    /// later process can go on; without the note, there is nothing to go on with.
+    /// The version of the remote file that the bytes on disk belong to, as the server described it. It is saved in a `.source`
+    /// file beside them, so that a later process can resume.
     private struct Version: Codable {
         let url: String
-        /// What `If-Range` has to say so that the server goes on with this version.
+        /// The ETag or date to send as `If-Range`, so that the server resumes only if the file is unchanged.
         let validator: String?
         /// Size of the whole file.
         var size: Int?
@@ -27,7 +31,7 @@ final class ResumableDownload {
     private let source: Source
     private let partial: PartialFile
     private let fetcher: WeightFetcher
-    /// The whole size of the file that was begun, whichever source it came from.
+    /// The total size that was saved when the download began, possibly from another source.
     private let begunSize: Int?
     private var version: Version? {
         didSet { try? JSONEncoder().encode(version).write(to: URL(fileURLWithPath: partial.note)) }
@@ -41,7 +45,7 @@ final class ResumableDownload {
         version = noted?.url == source.address.text ? noted : nil
     }
 
-    /// Ends when every byte has arrived.
+    /// Downloads the missing bytes, with retries, and returns when the file is complete.
     ///
     /// - Throws: `TransferFailure` when the source does not give the file, `DownloadError` for the disk.
     func run() throws {
@@ -53,10 +57,11 @@ final class ResumableDownload {
             try fetcher.client.persist(
                 fetcher.settings.retry, report: fetcher.report, progress: { partial.count }, attempt)
         }
-        // Whoever finds it knows that it is whole, also where the server gave no size.
+        // Save the final size, so that a later process knows that the file is complete even if the server gave no size.
         version?.size = partial.count
     }
 
+    /// Makes one request for the missing bytes.
     private func attempt() throws {
         if partial.count == source.size ?? version?.size { return }
         var headers: [String] = []
@@ -76,19 +81,19 @@ final class ResumableDownload {
             }
         case 416 where partial.count > 0:
             if partial.count == head.contentRange.total { return }
-            // What is there is not a beginning of what the server has.
+            // The bytes on disk are not the beginning of the server's file.
             try partial.restart()
             throw TransferFailure("the file has changed on the server", .passing)
         default: throw TransferFailure(status: head, hasToken: source.credential != nil)
         }
     }
 
-    /// Takes the head of an answer and tells whether the body is wanted. Redirects are not asked about.
+    /// Handles the headers of a response, and returns whether its body is wanted. It is not called for redirects.
     func begin(_ head: HTTPResponseHead) throws -> Bool {
         var total: Int?
         switch head.status {
         case 200:
-            // The server has no ranges, or the file has changed: from the beginning.
+            // The server does not support ranges, or the file has changed, so the download starts from zero.
             try partial.restart()
             total = head.contentLength
         case 206:
@@ -118,7 +123,7 @@ final class ResumableDownload {
         return true
     }
 
-    /// Writes a piece of the body behind what is there.
+    /// Appends a piece of the body to the file.
     func receive(_ bytes: UnsafeRawBufferPointer) throws {
         let total = version?.size
         if let total, partial.count + bytes.count > total {
@@ -129,14 +134,15 @@ final class ResumableDownload {
         fetcher.report(.received(bytes: partial.count, total: total))
     }
 
+    /// Returns the path of the file in which the `Version` of an incomplete download is saved.
     static func note(beside partial: String) -> String { partial + ".source" }
 }
 
 extension PartialFile {
-    /// Where a download notes what the bytes are.
+    /// The path of the file that says which remote file these bytes belong to.
     fileprivate var note: String { ResumableDownload.note(beside: path) }
 
-    /// Removes what a download has left: the note, and the bytes unless they have their final name by now.
+    /// Removes the `.source` file, and the incomplete file unless it has been committed under its final name.
     func clear() {
         unlink(path)
         unlink(note)

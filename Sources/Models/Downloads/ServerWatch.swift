@@ -16,7 +16,7 @@ package final class ServerWatch: Sendable {
 
     package init() {}
 
-    /// Why a server is left alone; nil for one that answers or was not asked yet.
+    /// Returns the failure because of which a server is skipped, or nil if it answers or was not asked yet.
     func silence(of address: WebAddress) -> TransferFailure? {
         guard case .silent(let reason) = states.withLock({ $0[address.origin] }) else { return nil }
         return reason
@@ -55,7 +55,7 @@ package final class ServerWatch: Sendable {
         var transport = client.transport
         (transport.connectSeconds, transport.answerSeconds) = (seconds, seconds)
         for (origin, address) in origins {
-            // A thread for each: a name that is not resolved blocks its own alone.
+            // Each server gets a thread, so that a host name that does not resolve blocks no other.
             Thread.detachNewThread { [self, transport] in
                 do {
                     _ = try transport.send(
@@ -91,7 +91,7 @@ package final class ServerWatch: Sendable {
 }
 
 extension WeightFetcher {
-    /// Finds out which servers answer before files are asked of them, so that dead ones cost seconds in all.
+    /// Checks all servers in parallel before any download, so that dead ones cost only a few seconds in total.
     ///
     /// - Parameter onWait: told which servers are waited for, if it takes more than a second.
     package func survey(

@@ -3,8 +3,10 @@ import Files
 import Foundation
 import Hashing
 
-/// Takes over files that were downloaded by hand, whatever they are called, as published weights.
+/// Imports weight files that the user has downloaded by hand. They are recognised by their contents, and copied into the cache
+/// if they are the official weights or cannot be verified.
 package struct WeightAddition {
+    /// The result for one file.
     package struct Added: Sendable, Equatable {
         /// How sure it is that these are the published weights.
         package enum Verdict: String, Sendable, Codable {
@@ -21,10 +23,10 @@ package struct WeightAddition {
         package let file: String
         /// Id of the published file; nil for unknown weights.
         package let id: String?
-        /// `CLIP ViT-B/32`, or what the file holds instead.
+        /// The network in the file, such as `CLIP ViT-B/32`, or a description of its other contents.
         package let contents: String
         package let verdict: Verdict
-        /// Place in the cache; nil if the file was not taken over.
+        /// The path in the cache, or nil if the file was not imported.
         package let path: String?
         /// New path of a different file that was in that place before.
         package var displacedFile: String?
@@ -36,7 +38,7 @@ package struct WeightAddition {
 
     /// Copies published weights into the cache and says what every file is.
     ///
-    /// Cost: one pass over each file, and one over its tensors where only their values can tell.
+    /// Cost: one pass over each file, and one over its tensors if only their values can identify it.
     /// - Parameter path: a file, or a folder whose files are looked through.
     /// - Throws: `CheckpointError` for a file that cannot be read, `DownloadError` for a cache that cannot be written.
     package func add(_ path: String) throws -> [Added] {
@@ -80,7 +82,7 @@ package struct WeightAddition {
         let name = (path as NSString).lastPathComponent
         var files = OfficialFile.all.filter { file in
             file.networks.contains(where: networks.contains)
-                // Scripted networks have no names to go by.
+                // A scripted network has no tensor names to recognise it by, so its file name is used.
                 || networks.isEmpty && !file.isComponent && file.fileNames.contains(name)
         }
         // A hash decides among files that share a name, and identifies a scripted network under any name.

@@ -2,7 +2,7 @@ import Checkpoints
 import Files
 import Foundation
 
-/// What an exported archive or folder holds; `manifest.json` at its top.
+/// The `manifest.json` at the top of an exported archive or folder of weights. It lists the files.
 struct WeightManifest: Codable, Equatable {
     struct Entry: Codable, Equatable {
         /// The file's name in the registry.
@@ -14,7 +14,7 @@ struct WeightManifest: Codable, Equatable {
         var source: String
         var licence: String
         var citation: String
-        /// How the hub's cache knows the file, where it came from there.
+        /// The file's repository, commit and ETag, if it came from the hub's cache.
         var hub: Hub?
 
         private enum CodingKeys: String, CodingKey {
@@ -45,7 +45,7 @@ struct WeightManifest: Codable, Equatable {
         try CanonicalJSON.text(self, .readableSnakeCase) + "\n"
     }
 
-    /// As `sha256sum --check` reads it.
+    /// The text of `SHA256SUMS`, in the format of `sha256sum --check`.
     var hashList: String { files.map { "\($0.sha256)  \($0.path)\n" }.joined() }
 
     /// - Throws: `DownloadError.bundle` for another format, a newer version, and paths that leave the bundle.

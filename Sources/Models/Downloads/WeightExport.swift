@@ -50,7 +50,7 @@ package struct WeightExport {
             }
         }
         try writer.add(WeightManifest.hashListName, text: manifest.hashList)
-        // Last, so that a bundle which has one is complete.
+        // The manifest comes last, so that a bundle which has one is complete.
         try writer.add(WeightManifest.fileName, text: try manifest.text())
         try writer.finish()
         return bytes
@@ -70,7 +70,7 @@ package struct WeightExport {
         return (entry, verification.path)
     }
 
-    /// How the hub's cache knows a file that comes from it.
+    /// Returns the repository, commit and ETag of a file from the hub's cache, or nil for any other.
     private func hub(_ file: OfficialFile, _ verification: WeightVerification) -> WeightManifest.Hub? {
         for published in file.hubFiles {
             guard let commit = locator.hub.commit(published),
@@ -87,7 +87,7 @@ package struct WeightExport {
 /// Writes an exported folder, or a tar archive where the name ends in `.tar`; an archive appears when it is finished.
 final class BundleWriter {
     private let path: String
-    /// Nil for a folder.
+    /// The archive that is being written, or nil for a folder.
     private let archive: (file: PartialFile, writer: ArchiveWriter)?
 
     /// - Throws: `DownloadError.unwritable` when something is there already or nothing can be written.

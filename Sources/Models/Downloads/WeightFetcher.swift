@@ -91,8 +91,8 @@ package struct WeightFetcher {
         return FetchedFile(id: file.id, path: path, wasPresent: true, size: size)
     }
 
-    /// Renames the files in our cache that would be used instead of a new download, which may be another edition or lie in the
-    /// hub's cache.
+    /// Renames the files in our cache that would hide a new download. That can happen if the download is another edition, or
+    /// went into the hub's cache.
     ///
     /// - Returns: the new path of the one that was in use; nil if there was none.
     private func uncover(_ fetched: FetchedFile, as file: OfficialFile) throws -> String? {
@@ -105,8 +105,8 @@ package struct WeightFetcher {
         return displaced.first
     }
 
-    /// A model's folder that a person began in our own cache is completed there by links, because a model is opened
-    /// from one folder.
+    /// Links a downloaded component into a model folder that the user has begun in our cache. A model is opened from one
+    /// folder, so all its components must be there.
     private func complete(_ file: OfficialFile, with fetched: FetchedFile) throws {
         guard file.isComponent, let top = file.location.split(separator: "/").first,
             PathKind(at: locator.cache.appendingPathComponent(String(top)).path) != nil
@@ -139,13 +139,14 @@ package struct WeightFetcher {
 }
 
 extension WeightFetcher {
-    /// A place to ask for weights.
+    /// One source from which a weight file can be downloaded.
     struct Source {
         enum Contents {
             case file
             /// An archive of which the file is a member.
             case archive
-            /// Any file with the same weights. An export has whichever was downloaded, under the publisher's name.
+            /// Any file with the same weights. A mirror made by `weights export` has whichever edition was downloaded, under
+            /// the official name.
             case anyEdition
         }
 
@@ -191,7 +192,7 @@ package struct FetchedFile: Sendable, Equatable {
     package var sha256: String?
     /// New path of a different file that was in this one's place before.
     package var displacedFile: String?
-    /// How the download differs from what the registry expects, where that is no reason to reject it.
+    /// Messages about differences from the registry that are no reason to reject the download.
     package var warnings: [String] = []
 }
 
@@ -313,7 +314,7 @@ extension WeightFetcher {
         let file = place.file
         let lock = try place.lock(isCancelled: client.isCancelled, onWait: { report(.waiting) })
         defer { withExtendedLifetime(lock) {} }
-        // Another process may have brought it while this one waited. Of a blob, the hub says the size.
+        // Another process may have downloaded it while this one waited. A blob of the hub must also have the stated size.
         if !again, let size = FileSystem.size(place.path), place.hub == nil || size == source.size ?? size {
             return FetchedFile(id: file.id, path: try place.finish(), wasPresent: true, size: size)
         }
@@ -404,12 +405,12 @@ struct PlainServer: Error {
     let status: Int
 }
 
-/// What the hub says of a file: its commit, the name of its bytes, and their number.
+/// The hub's metadata of a file: its commit, its ETag and its size.
 struct HubMetadata {
     let commit: String
     /// SHA-256 of large files, git's blob name of small ones.
     let etag: String
-    /// nil if a proxy has dropped it. The hash in the ETag is checked anyway.
+    /// The size in bytes, or nil if a proxy has dropped that header. The hash in the ETag is checked anyway.
     let size: Int?
 
     /// Asks the hub.

@@ -47,7 +47,7 @@ package struct WeightImport {
     private func place(_ entry: WeightManifest.Entry, _ file: OfficialFile, from reader: BundleReader) throws
         -> FetchedFile
     {
-        // Looked for first, because a cache that several machines share may be read-only for this one.
+        // An existing copy is looked for first, because a cache that several machines share may be read-only for this one.
         let present = try (locator.officialFile(for: file)?.path).flatMap {
             try FileSystem.size($0) == entry.size && SHA256.hex(ofFile: $0) == entry.sha256 ? $0 : nil
         }
@@ -103,9 +103,9 @@ package struct WeightImport {
 /// Reads an exported folder or tar archive.
 struct BundleReader {
     let path: String
-    /// Nil for a folder.
+    /// The archive, or nil for a folder.
     private let archive: ArchiveReader?
-    /// What the names of an archive's members begin with, such as `./` or `exported/`.
+    /// The common prefix of the archive's member names, such as `./` or `exported/`.
     private let root: String
 
     /// - Throws: `DownloadError.unreadable` when there is nothing, `.bundle` for what is no archive of ours.
@@ -132,7 +132,7 @@ struct BundleReader {
         return manifests.first.map { String($0.dropLast(WeightManifest.fileName.count)) } ?? ""
     }
 
-    /// Only headers are read.
+    /// Opens a tar archive and checks its members. Only the headers are read.
     private static func archive(at path: String) throws -> ArchiveReader {
         let file = try open(path)
         do {

@@ -2,20 +2,21 @@ import Checkpoints
 import Files
 import Foundation
 
-/// Where a published file is kept: in the hub's cache, as a blob with a link in a snapshot, or in our own, with a receipt.
+/// The location at which an official weight file is kept. In the hub's cache it is a blob with a link in a snapshot, and in our
+/// own cache a plain file with a receipt.
 struct WeightPlace {
     let file: OfficialFile
-    /// How the hub's cache knows the file; nil for our own cache.
+    /// The file's repository, commit and ETag in the hub's cache, or nil for our own cache.
     var hub: WeightManifest.Hub?
     let locator: WeightLocator
 
-    /// Path of the bytes.
+    /// The path of the blob or of the plain file.
     var path: String {
         (hub.map { locator.hub.blob($0.file, etag: $0.etag) }
             ?? locator.cache.appendingPathComponent(file.location)).path
     }
 
-    /// Keeps others from the place for as long as the lock lives.
+    /// Locks the location against other processes for as long as the returned lock lives.
     func lock(isCancelled: () -> Bool, onWait: () -> Void) throws -> DownloadLock {
         let place =
             hub.map { locator.hub.lock($0.file, etag: $0.etag) }
@@ -40,9 +41,10 @@ struct WeightPlace {
         return FileSystem.isLink(snapshot) ? nil : try FileSystem.setAside(snapshot, unlessEqualTo: successor)
     }
 
-    /// Makes bytes that are in place known under the file's name, and returns the path that they have there.
+    /// Completes a file that is in place, by writing its receipt or linking its blob into the snapshot. Returns the path to
+    /// open.
     ///
-    /// - Parameter receipt: what our own cache notes of bytes that have just arrived.
+    /// - Parameter receipt: the receipt of a file that has just arrived in our own cache.
     func finish(_ receipt: DownloadReceipt? = nil) throws -> String {
         guard let hub else {
             try receipt?.write(file, in: locator.cache)

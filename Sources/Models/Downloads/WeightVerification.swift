@@ -5,7 +5,7 @@ import Hashing
 
 /// The result of comparing a local file with the published one.
 package struct WeightVerification: Sendable, Equatable {
-    /// What the file was compared with, and whether it matched.
+    /// The kind of hash that the file was compared with, and whether it matched.
     package enum Verdict: String, Sendable, Codable {
         /// Matches the hash stated by the publisher or by several independent sources.
         case published
@@ -23,7 +23,7 @@ package struct WeightVerification: Sendable, Equatable {
     package let path: String
     package let verdict: Verdict
     package let sha256: String
-    /// What was expected and found; nil unless the file is wrong.
+    /// A message that says what was expected and found, or nil unless the file is wrong.
     package var problem: String?
 
     /// Reads the whole file and compares it with all known sizes and hashes.
@@ -64,7 +64,7 @@ package struct WeightVerification: Sendable, Equatable {
         verdict = isPublished ? .published : etag != nil ? .hub : receipt != nil ? .asFetched : .unknown
     }
 
-    /// The name of the bytes in the hub's cache that a link leads to, where that is a hash.
+    /// Returns the name of the hub's blob that a link leads to, if that name is a hash.
     private static func etag(_ path: String, in hub: HubCache) -> String? {
         // A model's folder in our own cache may have been completed with links into a snapshot.
         let target = try? FileManager.default.destinationOfSymbolicLink(atPath: path)
@@ -75,6 +75,7 @@ package struct WeightVerification: Sendable, Equatable {
     }
 }
 
+/// Says whether an official weight file is on this machine, without reading it.
 package struct WeightStatus: Sendable, Equatable {
     /// How much of the file is there.
     package enum State: String, Sendable, Codable {
@@ -110,9 +111,9 @@ package struct WeightStatus: Sendable, Equatable {
 /// Compares bytes with everything that is known of the published file.
 struct ContentCheck {
     let file: OfficialFile
-    /// Name of the bytes on the hub, where they come from there.
+    /// The file's ETag on the hub, if it comes from there.
     var etag: String?
-    /// A hash that was written down for the bytes, and what errors say of it.
+    /// A hash that was recorded for the file earlier, with the words that an error adds about when.
     var noted: (sha256: String, when: String)?
 
     /// - Parameter sha256: that of the file at `path`.
@@ -121,7 +122,7 @@ struct ContentCheck {
     @discardableResult
     func compareHashes(_ path: String, sha256: String) throws -> Bool {
         let isPublished = isPublished(path, sha256: sha256)
-        // A branch of the hub may move on; there the name of the bytes says which they are.
+        // The size is not checked for a hub file, because its branch may have moved on. Its ETag identifies it instead.
         if !isPublished, etag == nil, let size = file.size, let found = FileSystem.size(path), found != size,
             !file.variants.contains(where: { $0.size == found })
         {
@@ -175,8 +176,8 @@ struct ContentCheck {
     }
 }
 
-/// What is noted of a file when it arrives from a plain address, so that later damage shows where nobody publishes
-/// a hash.
+/// The hash, size and source of a file, recorded when it arrives in our own cache. It reveals later damage to files for which
+/// nobody publishes a hash.
 struct DownloadReceipt: Codable, Equatable {
     var sha256: String
     var size: Int
@@ -193,7 +194,7 @@ struct DownloadReceipt: Codable, Equatable {
         return try? JSONDecoder().decode(DownloadReceipt.self, from: bytes)
     }
 
-    /// One of the same bytes stays, also in a cache that cannot be written.
+    /// Writes the receipt unless one with the same hash exists, so that a read-only cache causes no error.
     func write(_ file: OfficialFile, in cache: URL) throws {
         if Self.read(file, in: cache)?.sha256 == sha256 { return }
         try FileSystem.write(
