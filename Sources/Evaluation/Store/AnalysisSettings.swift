@@ -1,25 +1,26 @@
 internal import Hashing
 
-/// How an experiment judges the scores of a run. Other settings make another experiment with the same work, and compute nothing.
+/// The settings by which an experiment judges the scores of a run: baseline, margins, allowances, groups and factors. Changing
+/// them makes a new experiment from the same videos and scores, and computes nothing.
 package struct AnalysisSettings: Sendable, Hashable, Codable {
     struct VariantFactors: Sendable, Hashable, Codable {
         var title: String
         var model: String?
-        /// By the name of a factor: its level.
+        /// The variant's level in each factor, by factor name.
         var levels: [String: String]
 
         private enum CodingKeys: String, CodingKey { case title, model, levels }
     }
 
-    /// The id of the variant that the user has named.
+    /// The id of the variant that the user has named as the baseline.
     package private(set) var baseline: String?
-    /// As `--margin` takes them; nil for the defaults.
+    /// The text of `--margin`, or nil for the defaults.
     package private(set) var margins: String?
-    /// As `--allow` takes them; nil for none.
+    /// The text of `--allow`, or nil for none.
     package private(set) var allowed: String?
     /// The manifest's column `group`, by sample.
     private var sampleGroups: [String: String]?
-    /// nil if an earlier version has not recorded the factors of all variants.
+    /// The factors of each variant, or nil if an earlier version has not recorded them for all.
     var variants: [VariantFactors]?
 
     private enum CodingKeys: String, CodingKey { case baseline, margins, allowed, sampleGroups, variants }
@@ -69,7 +70,7 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         }
     }
 
-    /// Factors that were not recorded make no difference.
+    /// Whether two sets of settings are equal. Factors are ignored if either has not recorded them.
     func agrees(with other: AnalysisSettings) -> Bool {
         let haveSameFactors = variants == nil || other.variants == nil || variants == other.variants
         return haveSameFactors && baseline == other.baseline && margins == other.margins

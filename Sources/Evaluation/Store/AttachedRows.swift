@@ -1,29 +1,33 @@
 internal import Foundation
 internal import GRDB
 
-/// The rows of a store that is attached as `other`. They find those here by what they stand for, never by their numbers.
+/// Copies rows from a second database, which is attached as `other`, into this one.
+///
+/// Row ids differ between databases, so rows are matched by their contents, such as hashes. The temporary table `same` maps
+/// each id there to the id here. In this file, "there" and `theirs` mean the attached database, and "here" and `own` this one.
 struct AttachedRows {
     let database: Database
 
-    /// Tables whose rows have numbers, which others name in a column called like the table, and what tells their rows apart.
+    /// The tables whose rows have ids, each with the columns that identify a row. Other tables refer to such a row in a column
+    /// that is named after the table.
     private static let keys = [
         "engine": ["code", "kernels"], "suite": ["hash"], "sample": ["hash"], "generator": ["hash"],
         "extractor": ["hash"], "video": ["sample", "generator", "seed", "encoding"], "run": [],
         "score": ["score_key"], "program": ["key"],
     ]
 
-    /// The number here of what has another one there.
+    /// The SQL that creates `same`, which maps a table (`kind`) and an id there (`number`) to the id here (`own`).
     static let numbers = """
         CREATE TEMP TABLE same (
             kind TEXT NOT NULL, number INTEGER NOT NULL, own INTEGER NOT NULL, PRIMARY KEY (kind, number)
         ) WITHOUT ROWID
         """
 
-    /// Some columns of a table there, with the numbers that are used here, and where they come from.
+    /// Returns the SELECT list and the FROM clause that read columns of a table there, with ids translated to those used here.
     private func source(_ table: String, _ columns: [String]) -> (values: String, rows: String) {
         let numbers = columns.filter { Self.keys[$0] != nil }
         let joins = numbers.map { name in
-            // Nobody knows any more what has computed some rows.
+            // The engine of some rows is unknown, so its join is a LEFT JOIN.
             "\(name == "engine" ? "LEFT " : "")JOIN temp.same AS own_\(name) "
                 + "ON own_\(name).kind = '\(name)' AND own_\(name).number = theirs.\(name)"
         }
@@ -33,7 +37,7 @@ struct AttachedRows {
         )
     }
 
-    /// Notes which rows are the same here and there.
+    /// Records in `same` which rows of a table both databases have.
     func match(_ table: String) throws {
         let keys = Self.keys[table] ?? []
         let (values, rows) = source(table, keys)
@@ -49,16 +53,16 @@ struct AttachedRows {
     /// Adds the rows that are not here yet.
     ///
     /// - Parameters:
-    ///   - condition: which rows.
-    ///   - key: what is unique in the table, where a row may take the place of the one that is here.
-    ///   - isBetter: whether it does.
+    ///   - condition: the SQL condition that selects the rows there.
+    ///   - key: the table's unique key, if a copied row may replace an existing one.
+    ///   - isBetter: the SQL condition under which it does replace it.
     func copy(
         _ table: String, where condition: String = "true", _ arguments: StatementArguments = [],
         replacing key: String? = nil, if isBetter: String = ""
     ) throws {
         let names = try String.fetchAll(
             database, sql: "SELECT name FROM pragma_table_info(?, 'main')", arguments: [table])
-        // Costs that come from elsewhere belong to no session of this store.
+        // Sessions are not copied, because timings from elsewhere belong to no session of this database.
         let columns = names.filter { !["id", "session"].contains($0) }
         let (values, rows) = source(table, columns)
         let replacement = key.map { key in
@@ -74,13 +78,13 @@ struct AttachedRows {
         if Self.keys[table]?.isEmpty == false { try match(table) }
     }
 
-    /// Copies what videos are made of, and notes which videos both stores know.
+    /// Copies the tables that videos and features refer to, and records which videos both databases have.
     func matchVideos() throws {
         for table in ["engine", "suite", "sample", "generator", "extractor"] { try copy(table) }
         try match("video")
     }
 
-    /// Copies runs, videos and scores. What is finished here stays.
+    /// Copies runs, videos and scores. Rows that are finished here are not replaced.
     func copyResults(withFeatures: Bool) throws {
         try copyRuns()
         for table in ["run_sample", "variant", "derived_seed"] { try copy(table) }
@@ -168,12 +172,12 @@ struct AttachedRows {
                 """, arguments: [try CanonicalJSON.text(contents)])
     }
 
-    /// Results must not arrive without the record of the code that has made them.
+    /// Copies the records of custom code. Results must not arrive without the record of the code that has made them.
     func copyPrograms() throws {
         for table in ["program", "program_file", "program_package", "harmless_edit"] { try copy(table) }
     }
 
-    /// Gives videos with relative paths their full ones, in the folder of the store that they came from.
+    /// Makes the relative paths of videos absolute, using the folder of the database that they came from.
     func anchorPaths(at store: String) throws {
         let folder = URL(fileURLWithPath: store).standardizedFileURL.deletingLastPathComponent().path
         try database.execute(
@@ -221,8 +225,8 @@ struct AttachedRows {
     private static let theirLastRuns =
         "SELECT run FROM other.recorded_suite WHERE experiment = \(theirLastExperiment) AND coverage <> 'outdated'"
 
-    /// Finds the run of the same plan for each run of the other store, or makes one. Of runs with other weights or settings for a
-    /// metric, each stays a run of its own.
+    /// Matches each run there with a run of the same plan here, and creates one if there is none. Runs with different weights
+    /// or settings for a metric are not merged.
     func copyRuns() throws {
         for theirs in try Int64.fetchAll(database, sql: "SELECT id FROM other.run ORDER BY id") {
             var localRun = try Int64.fetchOne(
@@ -254,7 +258,7 @@ struct AttachedRows {
                 sql: "INSERT INTO temp.same VALUES ('run', ?, ?)", arguments: [theirs, localRun])
             try copy("run_metric", where: "theirs.run = ?", [theirs])
         }
-        // Of several runs of one plan, the last has all that the others have, and its values of sets are those of the most videos.
+        // If several runs there match one here, only the last is kept. It has all that the others have, and the largest sets.
         try database.execute(
             sql: """
                 DELETE FROM temp.same WHERE kind = 'run' AND number <> (
@@ -263,7 +267,7 @@ struct AttachedRows {
                 """)
     }
 
-    /// Copies the values of sets, and finishes the runs that are finished there and have the same videos here.
+    /// Copies the values of distribution metrics, and finishes the runs that are finished there and have the same videos here.
     func copyEndedRuns() throws {
         let finished = """
             SELECT same.number FROM temp.same JOIN other.run AS theirs ON theirs.id = same.number
@@ -296,7 +300,7 @@ struct AttachedRows {
                 """) == true
     }
 
-    /// Compares what both stores have finished.
+    /// Throws `StoreError.differs` if both databases have finished a video or a score, but with different results.
     func checkAgreement(_ path: String, _ other: String) throws {
         let videos = """
             FROM temp.same JOIN other.video AS theirs ON theirs.id = same.number

@@ -2,11 +2,11 @@ internal import CProcess
 internal import Foundation
 internal import Synchronization
 
-/// Who works with a store and on which of its videos, in a small file beside it.
+/// Records which processes use a database, and which videos each has claimed, in the file `DATABASE-claims`.
 ///
-/// Every process has a record in the file and locks on it and on the numbers of its videos, far behind the records. The
-/// kernel drops these locks when the process ends, however that happens, so nothing has to be renewed or to run out.
-/// The last process removes the file.
+/// Each process locks one 4 KiB record of the file, and writes its state there. It claims a video by locking the byte at
+/// `firstVideo` plus the video's id, far beyond the end of the file. The kernel drops these locks when the process ends, even
+/// in a crash, so no claim has to be renewed or to expire. The last process removes the file.
 final class ClaimFile: Sendable {
     private struct Record: Codable {
         var process = WorkingProcess.current
@@ -18,11 +18,12 @@ final class ClaimFile: Sendable {
         private enum CodingKeys: String, CodingKey { case process, videos, reading, code }
     }
 
+    /// This process's open file, with the index and the contents of its record.
     private struct Slot {
         var descriptor: Int32
         var index: Int64
         var record = Record()
-        /// Of the crash handler.
+        /// The handle by which the crash handler knows this record.
         var note: Int32 = -1
     }
 
@@ -37,10 +38,10 @@ final class ClaimFile: Sendable {
     private static let firstVideo: Int64 = 1 << 40
     /// From here on, each process that works on the last experiment locks the byte of its record's index.
     private static let firstParticipant: Int64 = 1 << 59
-    /// A byte that nobody locks for long.
+    /// A byte that is locked only briefly, to test whether the disk supports locks.
     private static let trial: Int64 = 1 << 60
 
-    /// Takes a place among the processes that work with the store.
+    /// Opens the file and locks a free record for this process.
     ///
     /// - Throws: `StoreError.usedElsewhere` where a living process of another machine has one, `.withoutLocks` for
     ///   disks without file locks, `.notWritable`.
@@ -60,7 +61,7 @@ final class ClaimFile: Sendable {
                     break
                 }
             } catch {
-                // Where there are no locks nobody else can have a place.
+                // Without locks, no other process can hold a record, so the file can be removed.
                 unlink(path)
                 close(descriptor)
                 throw error
@@ -71,7 +72,7 @@ final class ClaimFile: Sendable {
 
     deinit { leave() }
 
-    /// The first free record; nil where the file was removed meanwhile.
+    /// Locks the first free record and returns its index. Returns nil if the file was removed meanwhile.
     private static func takeSlot(_ descriptor: Int32, path: String, store: String, keepsDeaths: Bool) throws
         -> Int64?
     {
@@ -198,7 +199,7 @@ extension ClaimFile {
         }
     }
 
-    /// Who works on a video; nil when nobody does any more.
+    /// Returns the other process that has claimed a video, or nil if there is none.
     func holder(of video: Int64) -> WorkingProcess? {
         slot.withLock { slot in
             for index in 0..<Self.count(slot) where index != slot.index {
@@ -214,7 +215,7 @@ extension ClaimFile {
             guard slot.descriptor >= 0 else { return }
             cprocess_forget_crashes(slot.note)
             Self.write(Self.empty, slot.descriptor, slot.index)
-            // To the end of all files: possible only where no other process has a place.
+            // Locking the whole file succeeds only if no other process holds a record.
             if cprocess_lock(slot.descriptor, 0, 0) == 0 {
                 removeSuperJournals()
                 let hasDeaths = (0..<Self.count(slot)).contains { Self.wasDecoding(slot.descriptor, $0) }
@@ -225,7 +226,8 @@ extension ClaimFile {
         }
     }
 
-    /// A process that is killed while it reads another store leaves the name list of that transaction behind.
+    /// Removes SQLite's super-journals (`-mj…`), which a process leaves behind if it is killed while it reads an attached
+    /// database.
     private func removeSuperJournals() {
         let store = URL(fileURLWithPath: String(path.dropLast("-claims".count)))
         let folder = store.deletingLastPathComponent().path
@@ -256,14 +258,14 @@ extension ClaimFile {
 
     private static func write(_ slot: Slot) {
         var record = slot.record
-        // So many numbers fit; the locks hold for all.
+        // Only so many entries fit into a record. The locks still hold for all videos.
         if record.videos.count > 100 { record.videos = Set(record.videos.sorted().prefix(100)) }
         if record.reading.count > 32 { record.reading = Set(record.reading.sorted().prefix(32)) }
         let json = (try? JSONEncoder().encode(record)).map { String(decoding: $0, as: UTF8.self) } ?? ""
         write(empty + json + "\n", slot.descriptor, slot.index)
     }
 
-    /// What cannot be written is missing in messages only.
+    /// Writes a record. Errors are ignored, because the locks do not depend on its text.
     private static func write(_ text: String, _ descriptor: Int32, _ index: Int64) {
         let bytes = Array(text.utf8.prefix(Int(recordSize)))
         let line = text == empty ? bytes + [UInt8(ascii: "\n")] : bytes
@@ -271,11 +273,11 @@ extension ClaimFile {
     }
 }
 
-/// A process ended while it decoded a file.
+/// The record of a process that died while it decoded a file.
 struct Death {
     var content: String
-    /// The fault; nil where the process was killed from outside or the power was cut, and where it decoded several files,
-    /// of which any may be the cause.
+    /// The signal of the crash. It is nil if the process was killed from outside or the power was cut, and if it was decoding
+    /// several files, of which any may be the cause.
     var signal: Int32?
     var code: String
 }

@@ -1,6 +1,7 @@
 internal import GRDB
 
-// Each experiment has runs of its own, so that no later command changes what it shows. Runs share their videos and scores.
+// Copies runs for new experiments. Each experiment owns its runs, so that no later command changes what it shows. Runs share
+// their videos and scores.
 extension Database {
     /// The tables that have the rows of a run.
     private static let tablesOfRuns = [
@@ -8,7 +9,7 @@ extension Database {
         "set_score", "set_failure",
     ]
 
-    /// The run that the last experiment can own: `source`, or a copy of it if an earlier experiment has that.
+    /// Returns a run that the last experiment can own: `source`, or a copy of it if an earlier experiment owns that.
     ///
     /// - Parameter plan: the plan with the last experiment's settings and command; nil to keep that of `source`.
     func takeRun(_ source: Int64, plan: String?) throws -> Int64 {
@@ -26,7 +27,8 @@ extension Database {
         return ownedRun
     }
 
-    /// Returns the number of the copy. A process that works on `source` does not work on the copy.
+    /// Copies a run, and returns the id of the copy. The copy of a running run is marked as interrupted, because no process
+    /// works on it.
     func copyRun(_ source: Int64) throws -> Int64 {
         let copy = try number("SELECT max(id) + 1 FROM run", []) ?? 1
         for table in Self.tablesOfRuns {

@@ -30,7 +30,8 @@ package final class DatabaseWait {
     private let rule: Rule
 
     /// - Parameters:
-    ///   - path: that of the database. A default results folder gets its name only when it is made.
+    ///   - path: returns the path of the database. It is a closure, because a default results folder is named only when it is
+    ///     made.
     ///   - announce: called once, on any thread, when a wait becomes long.
     ///   - isInterrupted: ends a long wait with `StoreError.locked`.
     package init(
@@ -54,7 +55,7 @@ package final class DatabaseWait {
         return ContinuousClock.now < deadline
     }
 
-    /// When the present attempt to write stops waiting; nil while reading.
+    /// The time at which the present attempt to write stops waiting, or nil while reading.
     @TaskLocal private static var attemptDeadline: ContinuousClock.Instant?
     /// This is long enough for the queries of other commands, and far less than readers wait.
     private static let attemptSeconds = 1.0

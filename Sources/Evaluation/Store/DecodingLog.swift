@@ -1,6 +1,6 @@
 internal import Foundation
 
-/// The journal beside a database.
+/// Records in a database's `ClaimFile` which files are being decoded, and lists the files that crashed earlier processes.
 package struct DecodingLog: DecodingJournal {
     package let crashes: [String: DecoderCrash]
     private let claims: ClaimFile?
@@ -10,7 +10,7 @@ package struct DecodingLog: DecodingJournal {
         claims = store.claims
     }
 
-    /// This never creates the database. Until that exists, earlier crashes stay in the file beside it.
+    /// Opens the log without creating the database. Until that exists, earlier crashes stay in the claim file.
     package init(storePath: String) throws {
         let claims = try ClaimFile(store: storePath, keepsDeaths: true)
         self.claims = claims

@@ -17,13 +17,14 @@ struct ExperimentRecorder {
         var generators = "[]"
         var run: Int64?
         var coverage = Coverage.outdated
-        /// nil if the test set was not resolved.
+        /// The settings of the analysis, or nil if the test set was not resolved.
         var analysis: AnalysisSettings?
         var paperTable: Int?
         /// The plan that the run is to get; nil if it keeps its own.
         var newPlan: String?
     }
 
+    /// Says whether a test set's run has all variants of the plan, only some, or belongs to another plan.
     private enum Coverage: String { case all, some, outdated }
 
     private let store: Store
@@ -34,7 +35,9 @@ struct ExperimentRecorder {
         self.database = database
     }
 
-    /// - Parameter run: a new run, or the one that the request goes on from.
+    /// Records the experiment that a run belongs to.
+    ///
+    /// - Parameter run: a new run, or the one that the request continues.
     /// - Returns: the run that the experiment has in its place.
     /// - Throws: `StoreError.otherExperiment`.
     func record(_ run: Int64, of request: RunRequest) throws -> Int64 {
@@ -136,6 +139,7 @@ struct ExperimentRecorder {
             && row["plan"] as String == plan
     }
 
+    /// Whether a test set's new entry continues its old one, so that no new experiment is needed.
     private func continues(_ old: Entry, _ new: Entry) throws -> Bool {
         guard Self.haveSamePlan(old, new) else { return false }
         if let before = old.analysis, let after = new.analysis, !after.agrees(with: before) { return false }
@@ -157,7 +161,7 @@ struct ExperimentRecorder {
         return old.key == nil && old.run == new.run && new.coverage == .all
     }
 
-    /// A test set with the best run that the store has for it.
+    /// Returns the entry of a test set, with the best run that the database has for it.
     private func entry(of testSet: ExperimentRequest.TestSet) throws -> Entry {
         for coverage in [Coverage.all, .some] {
             for version in testSet.versions {
@@ -197,7 +201,8 @@ struct ExperimentRecorder {
         return entry
     }
 
-    /// As in `Store.register`, a finished run of all variants comes first, unless its videos were replaced.
+    /// Finds the run for a plan. As in `Store.register`, a finished run of all variants is preferred, unless its videos were
+    /// replaced.
     private func run(of version: ExperimentRequest.Version, named name: String?, _ coverage: Coverage) throws
         -> Int64?
     {

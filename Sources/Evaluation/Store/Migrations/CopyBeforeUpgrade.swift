@@ -16,7 +16,8 @@ struct CopyBeforeUpgrade {
 
     var exists: Bool { PathKind(at: path) != nil && PathKind(at: record) != nil }
 
-    /// A file that is there already stays. Another process may have made it before it began to change the store.
+    /// Makes the copy unless a file exists at its path. Another process may have made it before it began to change the
+    /// database.
     func make(from store: DatabaseQueue) throws {
         guard PathKind(at: path) == nil else { return }
         do {
@@ -29,7 +30,7 @@ struct CopyBeforeUpgrade {
         } catch is PartialFile.Failure {}
     }
 
-    /// A copy that somebody has gone on working with stays.
+    /// Deletes the copy, unless somebody has changed it since.
     func discard() {
         guard let written = try? String(contentsOfFile: record, encoding: .utf8) else { return }
         if (try? SHA256.hex(ofFile: path)) == written { unlink(path) }
@@ -44,7 +45,7 @@ extension Store {
         return copy.exists ? copy.path : nil
     }
 
-    /// Tells people that this version has upgraded the store; nil where it has not, or has finished a run since.
+    /// The note that this version has upgraded the database. It is nil if there was no upgrade, or if a run has finished since.
     package var upgradeNote: Note? {
         copyBeforeUpgrade.map {
             .routine(
@@ -53,6 +54,6 @@ extension Store {
         }
     }
 
-    /// Deletes that copy: this version has finished a run with the store.
+    /// Deletes the copy from before the upgrade. It is called when this version has finished a run with the database.
     package func discardCopyBeforeUpgrade() { CopyBeforeUpgrade(of: path).discard() }
 }

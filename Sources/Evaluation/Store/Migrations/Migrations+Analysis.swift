@@ -1,6 +1,7 @@
 internal import Foundation
 internal import GRDB
 
+/// The migration that records the analysis settings and the results folder of each experiment.
 extension Migrations {
     /// Earlier formats kept one plan for each run, which the last command overwrote. Every experiment gets that plan.
     static let analysis = """
@@ -31,7 +32,7 @@ extension Migrations {
     /// The format that `analysis` leads to.
     static let analysisVersion = 19
 
-    /// Fills in what takes more than SQL: the settings of each experiment, and its folder.
+    /// Fills in the values that SQL alone cannot compute: the settings of each experiment, and its folder.
     static func completeAnalysis(in database: Database) throws {
         try database.execute(
             sql: """
@@ -74,7 +75,7 @@ extension Migrations {
 
         private enum CodingKeys: String, CodingKey { case words, directory }
 
-        /// As `ExperimentRecord.folder`.
+        /// The results folder; see `ExperimentRecord.folder`.
         var resultsFolder: String? {
             guard let store = path(of: "--store") else { return "." }
             return path(of: "--out").map {

@@ -1,8 +1,8 @@
 internal import Foundation
 internal import GRDB
 
-// Before the format `20-plans`, a report also showed the metrics that earlier commands had computed for its videos. These become
-// ordinary columns of its run, so that every stored experiment keeps them.
+// The migration that turns carried metrics into ordinary metrics of a run. Before the format `20-plans`, a report also showed
+// ("carried") the metrics that earlier commands had computed for its videos. In this file, a column is one such metric.
 extension Migrations {
     static func adoptCarriedColumns(in database: Database) throws {
         // Later runs carry the columns of earlier ones, so all are read before any is changed.
@@ -28,7 +28,7 @@ extension Migrations {
         }
     }
 
-    /// Gives experiments a run of their own, because they have shown a shared one with other columns.
+    /// Gives some experiments a copy of a shared run, because they have shown it with other columns.
     private static func copyRun(_ run: Int64, for experiments: [Int64], in database: Database) throws -> Int64
     {
         let copy = try copyForEarlierExperiment(run, in: database)
@@ -58,7 +58,7 @@ extension Migrations {
         for table in ["run_metric", "set_score", "set_failure"] {
             try database.run("DELETE FROM \(table) WHERE run = ? AND metric = ?", [run, metric.id])
         }
-        // Positions are unique after each row, so they pass through negative numbers.
+        // Positions must be unique after each updated row, so they are shifted by way of negative numbers.
         try database.run("UPDATE run_metric SET position = -1 - position WHERE run = ?", [run])
         try database.run("UPDATE run_metric SET position = -position WHERE run = ?", [run])
         try database.insert(into: "run_metric", Store.row(of: metric, at: 0, in: run))
@@ -135,7 +135,7 @@ struct CarriedColumn: Hashable {
 
         var metric: MetricInfo
         var sources: [Source]
-        /// By sample: what it was computed from, as far as the run's own command did not give that.
+        /// The inputs that the metric was computed from and that the run's own command did not give, by sample.
         var inputs: [String: VideoInputs] = [:]
         var sets: [SetScore] = []
         var setGaps: [Gap] = []
@@ -143,7 +143,7 @@ struct CarriedColumn: Hashable {
         private enum CodingKeys: String, CodingKey { case metric, sources, inputs, sets, setGaps }
     }
 
-    /// JSON, which has more than `details`: the reference videos, and the rule of a source that stopped early.
+    /// The full JSON. It has more than `details`: the reference videos, and the rule of a source that stopped early.
     let text: String
     let details: Details
     /// The ids of the scores, by those of the videos.
@@ -169,7 +169,7 @@ private struct CarriedTable {
 
     let run: Int64
     private(set) var columns: [CarriedColumn] = []
-    /// Those that earlier experiments have shown instead, with the numbers of these experiments.
+    /// The different columns that earlier experiments have shown for this run, with the ids of these experiments.
     private(set) var ofEarlierExperiments: [(columns: [CarriedColumn], experiments: [Int64])] = []
 
     init(of run: Int64, in database: Database) throws {
@@ -222,7 +222,7 @@ private struct CarriedTable {
         }
     }
 
-    /// A run that was continued may have computed a metric itself since.
+    /// Returns the columns without the metrics that the run has since computed itself.
     private func shown(_ columns: [CarriedColumn], in database: Database) throws -> [CarriedColumn] {
         guard !columns.isEmpty else { return [] }
         let runMetrics = try String.fetchSet(

@@ -16,7 +16,7 @@ package struct EarlierCommand {
     /// - Parameters:
     ///   - testSet: its id.
     ///   - hasUnlikeModels: whether the models' videos differ in size or length, which a sweep accepts only on request.
-    /// - Returns: nil for another command.
+    /// - Returns: nil for any other command.
     package init?(
         _ words: [String], testSet: String, importedModels: [String] = [], hasUnlikeModels: Bool = false
     ) {
@@ -30,7 +30,7 @@ package struct EarlierCommand {
         self.hasUnlikeModels = hasUnlikeModels
     }
 
-    /// The command that does the same today; nil if the recorded one still does.
+    /// The equivalent command in today's syntax, or nil if the recorded one still works.
     package var present: RecordedCommand? {
         var command = recorded
         if command.name != "ablate" { command.name = "sweep" }

@@ -1,3 +1,4 @@
+/// The migration that adds the tables for the events and the motion of videos.
 extension Migrations {
     /// Events and motion of videos. Earlier runs get them when their command is repeated.
     static let events = """

@@ -1,3 +1,4 @@
+/// The migration that adds the tables of experiments.
 extension Migrations {
     /// Earlier formats recorded no experiments, so they are inferred here, once.
     ///

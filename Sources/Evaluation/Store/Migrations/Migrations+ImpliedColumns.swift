@@ -34,7 +34,7 @@ struct ImpliedColumns {
         var plan: StoredPlan
         var videos: [Video]
 
-        /// Equal for variants with the same files.
+        /// Returns the sorted hashes of a variant's files, which are equal for variants with the same files.
         func contents(of variant: Int) -> [String] {
             videos.filter { $0.variant == variant }.map(\.sha256).sorted()
         }
@@ -62,7 +62,7 @@ struct ImpliedColumns {
         return columns
     }
 
-    /// nil for a damaged plan, which is reported when its run is read.
+    /// Reads a run. Returns nil for a damaged plan, which is reported when the run is read for a report.
     private func read(_ id: Int64) throws -> Run? {
         guard
             let text = try String.fetchOne(

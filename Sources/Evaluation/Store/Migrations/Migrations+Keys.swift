@@ -1,3 +1,4 @@
+/// The migration that gives scores their keys.
 extension Migrations {
     /// Scores are found by what they were computed from, and every run lists those that it shows.
     ///

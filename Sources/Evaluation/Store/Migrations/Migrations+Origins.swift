@@ -1,3 +1,4 @@
+/// The migration that records the source file of each video.
 extension Migrations {
     /// Earlier formats did not record a sample's clip, but their cache of hashes usually tells it. The next command on the test set records the exact path.
     static let origins = """

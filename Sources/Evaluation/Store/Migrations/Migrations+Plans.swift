@@ -306,7 +306,7 @@ package enum EarlierFrameLayouts {
         "overall_consistency@long", "appearance_style@long-10s",
     ]
 
-    /// nil for a metric without per-frame values, and for a custom one.
+    /// Returns the layout of a metric's per-frame values, or nil for a metric without any and for a custom one.
     package static func layout(of metric: String) -> FrameLayout? {
         var axes: [String: FrameAxis] = [:]
         for entry in parts where entry.metrics.contains(where: { fnmatch($0, metric, 0) == 0 }) {

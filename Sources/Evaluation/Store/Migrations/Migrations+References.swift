@@ -1,3 +1,4 @@
+/// The migration that adds the table of reference videos.
 extension Migrations {
     /// Runs list their reference videos. Earlier runs did not record all paths, so they list none.
     static let references = """

@@ -1,6 +1,7 @@
 internal import GRDB
 
-// Before the format `21-runs`, experiments shared the run of an unchanged test set, and each had its own plan for it.
+// The migration that gives each experiment its own runs. Before the format `21-runs`, experiments shared the run of an
+// unchanged test set, and each had its own plan for it.
 extension Migrations {
     /// The last experiment keeps the run's number, so that the `current_` views stay as they are.
     static func separateSharedRuns(in database: Database) throws {
@@ -46,14 +47,16 @@ extension Migrations {
         }
     }
 
-    /// Commands go on from the original, which was requested later.
+    /// Copies a run for an earlier experiment. The copy is marked as the oldest request, so that commands continue the
+    /// original.
     static func copyForEarlierExperiment(_ run: Int64, in database: Database) throws -> Int64 {
         let copy = try database.copyRun(run)
         try database.run("UPDATE run SET requested = -1 WHERE id = ?", [copy])
         return copy
     }
 
-    /// SQLite drops no column while a view is invalid, as the user's own are if they read one of ours.
+    /// Drops all views, runs `change`, and restores them. SQLite drops no column while a view is invalid, as the user's views
+    /// are at this point if they read one of ours.
     static func withoutViews(in database: Database, _ change: () throws -> Void) throws {
         let views = try String.fetchAll(database, sql: "SELECT name FROM sqlite_master WHERE type = 'view'")
         let definitions = try String.fetchAll(

@@ -1,3 +1,4 @@
+/// The migration that adds the tables for derived seeds and for the source files of custom models and metrics.
 extension Migrations {
     /// Earlier formats did not record what a script has imported. Their results get records without such files, so they stay
     /// current, and the next command adds the files as they are then.

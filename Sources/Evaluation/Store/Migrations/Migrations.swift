@@ -8,7 +8,7 @@ enum Migrations {
     /// The version that version 0.1.0 wrote to SQLite's `user_version`. None was published before.
     static let firstVersion = 5
 
-    /// What leads from there to today, one version each.
+    /// The migrations from `firstVersion` to the current one, each with its name and SQL. Each raises the version by one.
     private static let steps = [
         ("5-history", history), ("6-notes", notes), ("7-omissions", omissions), ("8-reasons", reasons),
         ("9-answers", answers), ("10-faults", faults), ("11-keys", keys), ("12-views", references),
@@ -22,7 +22,7 @@ enum Migrations {
     /// The first version whose videos, scores and features can be read as they are. Later ones have not changed their tables.
     static let firstReusableVersion = analysisVersion
 
-    /// Another process was faster.
+    /// The error that says that another process has migrated the database in the meantime.
     struct AppliedMeanwhile: Error {}
 
     static var migrator: DatabaseMigrator {
@@ -81,7 +81,8 @@ extension Migrations {
     /// No table changes. The views of frames that are made anew know the videos of the common protocol.
     static let common = ""
 
-    /// What made a number, what files were like, and results of ended runs that stay as they are.
+    /// Records the engine behind each number, the hashes of files and crashes. It also keeps the videos of ended runs
+    /// unchanged.
     static let history = """
         -- A version of this program with the kernels that it computed with.
         CREATE TABLE engine (
@@ -154,7 +155,7 @@ extension Migrations {
         CREATE INDEX video_by_content ON video (sha256);
         """
 
-    /// What was seen in files that belong to no video of a run.
+    /// Adds the table of traits for files that are not videos of a run.
     static let notes = """
         -- What changes numbers of a file without being visible, such as HDR colours; no row where nothing does.
         CREATE TABLE file_note (
@@ -163,7 +164,8 @@ extension Migrations {
         ) STRICT, WITHOUT ROWID;
         """
 
-    /// What samples lack belongs to a run, not to the videos; what once was told by wording is told by values.
+    /// Moves skipped scores from the videos to the runs, and stores as values some facts that were only in the wording of
+    /// reasons.
     static let omissions = """
         -- Metrics without a value because the sample has no prompt, image or real clip. Looked up again whenever work on
         -- the run begins.
@@ -207,14 +209,14 @@ extension Migrations {
         WHERE details IS NOT NULL;
         """
 
-    /// Why there is no value, as a value beside its words.
+    /// Stores the parts of each reason for a missing value beside its text.
     static let reasons = """
         -- What the reason is made of; missing where its words are all that is known, as in rows of earlier versions.
         ALTER TABLE omission ADD COLUMN parts TEXT CHECK (parts IS NULL OR json_valid(parts));
         ALTER TABLE set_failure ADD COLUMN parts TEXT CHECK (parts IS NULL OR json_valid(parts));
         """
 
-    /// Scores belong to contents; what samples lack is seen when a table is made.
+    /// Turns the omissions back into skipped scores, and lets a plan have several runs.
     static let answers = """
         -- What the reason is made of, as in `set_failure`.
         ALTER TABLE score ADD COLUMN reason_parts TEXT CHECK (reason_parts IS NULL OR json_valid(reason_parts));
@@ -250,7 +252,7 @@ extension Migrations {
         CREATE INDEX run_by_plan ON run (plan_hash);
         """
 
-    /// What earlier versions told by their words alone becomes values. Only here are those words read.
+    /// Parses the texts of earlier failures, warnings and traits into values. No other code reads those texts.
     static let faults = #"""
         ALTER TABLE video ADD COLUMN reason_parts TEXT CHECK (reason_parts IS NULL OR json_valid(reason_parts));
 

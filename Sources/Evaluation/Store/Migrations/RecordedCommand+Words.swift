@@ -1,4 +1,4 @@
-// Earlier versions recorded a command as words.
+// Parses a command from a list of words, which is how earlier versions recorded it.
 extension RecordedCommand {
     /// The options that take no value. Others are known as flags only if a further option follows them.
     private static let flags: Set = [

@@ -2,6 +2,7 @@ internal import Files
 package import Foundation
 internal import GRDB
 
+/// Reads the experiments of a database.
 extension Store {
     /// All experiments, oldest first.
     package func experiments() throws -> [ExperimentRecord] { try experiments(where: "true") }
@@ -28,7 +29,7 @@ extension Store {
         ).first
     }
 
-    /// As `ExperimentRecord.folder`.
+    /// Returns a results folder's name in the form of `ExperimentRecord.folder`.
     package func name(ofResultsFolder results: URL) -> String {
         Self.name(ofResultsFolder: results, from: URL(fileURLWithPath: folder))
     }
@@ -67,7 +68,7 @@ extension Store {
         }
     }
 
-    /// By the name of every test set that a sweep has ever run here: its last requested run.
+    /// Returns the last requested run of every test set that a sweep has ever run here, by test set name.
     package func lastRunsOfTestSets() throws -> [String: Int64] {
         let runs = try fetch(
             "SELECT id, \(Schema.testSetOfRun) AS name FROM run WHERE name IS NOT NULL ORDER BY requested, id"

@@ -3,6 +3,7 @@ internal import GRDB
 internal import Synchronization
 package import Hashing
 
+/// Stores and reads network features, the traits of files, and cached file hashes.
 extension Store {
 
     /// Stores features that do not belong to a video of a run, such as those of reference videos.
@@ -47,7 +48,7 @@ extension Store {
         return Dictionary(uniqueKeysWithValues: rows)
     }
 
-    /// Which features of some videos' frames the store has.
+    /// Returns the addresses of the frame features that the database has for some videos and extractors.
     package func features(of contents: [String], by extractors: [ExtractorRecord]) throws -> Set<
         FeatureRecord.Address
     > {

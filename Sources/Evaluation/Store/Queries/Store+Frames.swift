@@ -1,7 +1,7 @@
 internal import Foundation
 internal import GRDB
 
-/// What a `VideoTimeline` is computed from.
+/// Identifies the inspection of a video: the file, crop and frame rate that its `VideoTimeline` is computed from.
 package struct InspectionKey: Sendable, Hashable {
     package var sha256: String
     /// The value of the column `crop`: see `FrameSelection.storedCrop`.
@@ -127,7 +127,7 @@ extension Store {
         ) { _ in true }.isEmpty
     }
 
-    /// All that this version of the detection has inspected.
+    /// Returns the keys of all videos that this version of the detection has inspected.
     package func inspectedVideos() throws -> Set<InspectionKey> {
         let sql = "SELECT sha256, crop, rate FROM inspection WHERE version >= ?"
         return Set(try fetch(sql, arguments: [VideoTimeline.version]) { InspectionKey($0) })
@@ -138,7 +138,8 @@ extension Store {
         Set(try fetch("SELECT DISTINCT sha256 FROM inspection") { $0["sha256"] as String })
     }
 
-    /// Records how a run reads its videos. The file is not touched if nothing changes, which tells that its report is current.
+    /// Records how a run reads its videos. If nothing changes, the file is not touched, so that its report still counts as
+    /// current.
     package func record(_ readings: [FrameReading], run: Int64) throws {
         let stored = try fetch("SELECT * FROM run_frames WHERE run = ?", arguments: [run]) {
             FrameReading($0)
@@ -197,7 +198,8 @@ extension Store {
         }
     }
 
-    /// Places the values as `Schema.frameSeries` says. A row for each value would take many times as long.
+    /// Assigns the values of a row to their frames, as `Schema.frameSeries` describes. Reading a row for each value would take
+    /// many times as long.
     private static func series(_ row: Row) -> FrameSeries {
         let values = numbers(inArray: row["numbers"])
         let frames = framesInClip(row)

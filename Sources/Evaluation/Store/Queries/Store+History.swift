@@ -1,6 +1,7 @@
 internal import Foundation
 internal import GRDB
 
+/// Queries about what computed a run's results, and how the run relates to other runs.
 extension Store {
     /// The program versions and kernels that computed a run's results. There are several if the run was continued with
     /// another version or on another processor.
@@ -33,7 +34,7 @@ extension Store {
         return Dictionary(uniqueKeysWithValues: makers)
     }
 
-    /// Of a row with the columns `code` and `kernels`.
+    /// Reads the engine from a row with the columns `code` and `kernels`.
     static func engine(_ row: Row) -> EngineRecord? {
         guard let code: String = row["code"] else { return nil }
         return EngineRecord(code: code, kernels: row["kernels"])

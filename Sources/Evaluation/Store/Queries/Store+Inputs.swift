@@ -1,9 +1,9 @@
 internal import Foundation
 internal import GRDB
 
-// What each video of a run is made and scored from.
+// Records the inputs of each video of a run, and finds generated videos that can be reused.
 extension Store {
-    /// Records what metrics read beside a video of a run.
+    /// Records the inputs that metrics read with a video of a run.
     package func record(_ inputs: RecordedInputs, of video: RunVideo, run: Int64) throws {
         let values = inputs.values
         try write { database in
@@ -23,7 +23,7 @@ extension Store {
         }
     }
 
-    /// Of a row with the columns of `run_video`.
+    /// Reads the inputs from a row with the columns of `run_video`.
     static func inputs(_ row: Row) throws -> RecordedInputs? {
         guard row["has_inputs"] else { return nil }
         var values = VideoInputs()
@@ -126,10 +126,10 @@ extension Store {
         }
     }
 
-    /// A video file that got another name, because a different file had its own.
+    /// A video file that was renamed, because a different file already had its name.
     package struct RenamedFile: Sendable {
         package var sha256: String
-        /// Both are relative to the store's folder.
+        /// The old and the new path, both relative to the database's folder.
         package var path: String
         package var newPath: String
 

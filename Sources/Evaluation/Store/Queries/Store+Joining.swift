@@ -2,17 +2,18 @@ internal import Files
 internal import Foundation
 internal import GRDB
 
+/// Copies results between databases: from shards, backups and neighbouring results folders.
 extension Store {
-    /// What one store copies from another. Rows find their counterparts by their keys, and what is finished here stays.
+    /// The results that one database copies from another. Rows are matched by their keys, and finished rows are not replaced.
     package enum Work {
-        /// All results of a shard, except for values of sets, which are computed from all videos.
+        /// All results of a shard, except for values of distribution metrics, which are computed from all videos.
         case shard
-        /// The same, and runs that have ended there keep their state and their values of sets.
+        /// All results of a backup. Runs that have ended there keep their state and their values of distribution metrics.
         case backup
         /// Finished videos with their costs and scores. No run lists them yet, and their files are the caller's concern.
         case videos([GeneratedFile])
-        /// The same from another results folder, with only some scores, as `MetricInfo.column`. The caller has recorded the
-        /// code of custom models and metrics.
+        /// Finished videos from another results folder, with only the scores whose `MetricInfo.column` is listed. The caller
+        /// has recorded the code of custom models and metrics.
         case neighboursVideos([GeneratedFile], scores: Set<String>, kernels: String)
         /// The features of some files, by their SHA-256. Those of other kernels would give mixtures whose last digits differ.
         case features(of: Set<String>, kernels: String)
@@ -113,7 +114,7 @@ extension Store {
         return isComplete
     }
 
-    /// Held while features are taken: two stores that took them from each other at once would wait for each other's locks.
+    /// The lock that is held while features are copied. Two databases that copied from each other at once would deadlock.
     private static let taking = NSLock()
 
     /// Copying keeps the other store's writer waiting, so this copies a few videos at a time.
@@ -144,7 +145,7 @@ extension Store {
         }
     }
 
-    /// Where the folder of this store holds a file that was recorded by its full path.
+    /// Makes the absolute paths of videos relative if they lie in this database's folder.
     private func relativizePaths() throws {
         let folder = absolute("")
         try write { database in

@@ -1,7 +1,7 @@
 internal import Foundation
 internal import GRDB
 
-// Finding scores by their keys, and listing them in the runs that show them.
+// Finds scores by their keys, and links them to the runs that show them.
 extension Store {
     /// The start of the keys of scores that belong to one video row: failures, and values that were stored without a key.
     private static let rowPrefix = "video "
@@ -78,7 +78,8 @@ extension Store {
         return id
     }
 
-    /// Names a video row in the same way in every store, so that shards can be merged.
+    /// Returns the key of a score that belongs to one video row. It is the same in every database, so that shards can be
+    /// merged.
     private static func rowKey(of score: ScoreRecord, video: Int64, in database: Database) throws -> String {
         let row = try String.fetchOne(
             database.cachedStatement(
@@ -90,7 +91,7 @@ extension Store {
         return "\(rowPrefix)\(row ?? "") \(score.metric) \(score.version) \(score.weights)"
     }
 
-    /// A value is never exchanged. A failure is, and is deleted when no run shows it any more.
+    /// Links a score to a run, unless the run has a finished one. A failure that it replaces is deleted once no run shows it.
     private static func link(_ score: Int64, metric: String, video: Int64, run: Int64, in database: Database)
         throws
     {
@@ -138,7 +139,7 @@ extension Store {
                 """, arguments: [run])
     }
 
-    /// Of a row with the columns of `score`, `code` and `kernels`.
+    /// Reads a score from a row with the columns of `score`, and with `code` and `kernels`.
     static func score(_ row: Row, as metric: MetricInfo) throws -> ScoreRecord {
         var score = ScoreRecord(
             metric, status: ScoreRecord.Status(rawValue: row["status"]) ?? .failed, value: row["value"],

@@ -2,11 +2,11 @@ internal import Files
 internal import Foundation
 internal import GRDB
 
-// The code and the packages behind the results of custom models and metrics.
+// Stores and reads the source files and packages behind the results of custom models and metrics.
 extension Store {
     package func programs() throws -> [ProgramRecord] { try programs(where: "true", []) }
 
-    /// nil if it has no results here, or only those of earlier versions.
+    /// Returns the record of a program, or nil if it has no results here, or only those of earlier versions.
     ///
     /// - Parameter key: `ProgramRecord.key`
     package func program(_ key: String) throws -> ProgramRecord? {

@@ -1,11 +1,11 @@
 internal import Foundation
 internal import GRDB
 
-// What decides whether the file of a video can be removed.
+// The queries by which `prune` decides whether the file of a video can be removed.
 extension Store {
     /// A file that i2vbench has written below a results folder.
     package struct OwnVideo: Sendable, Hashable {
-        /// Relative to that folder.
+        /// The path, relative to the results folder.
         package var path: String
         package var sha256: String
         /// Whether one of `experimentsInUse` needs it, or a run has read it as a reference or as one of the user's videos.
@@ -26,7 +26,7 @@ extension Store {
         return videos
     }
 
-    /// A recorded path, from a results folder; nil unless it is in that folder's `videos`.
+    /// Returns a recorded path relative to a results folder, or nil unless it is in that folder's `videos`.
     private func ownPath(of video: String, in results: String?) -> String? {
         guard let results else { return video.hasPrefix("videos/") ? video : nil }
         let root = URL(fileURLWithPath: results).standardizedFileURL.path + "/"
@@ -34,7 +34,7 @@ extension Store {
         return file.hasPrefix(root + "videos/") ? String(file.dropFirst(root.count)) : nil
     }
 
-    /// With their recorded paths.
+    /// Returns all videos that were not imported, with their paths as recorded.
     private func generatedVideos() throws -> [OwnVideo] {
         try fetch(
             """

@@ -10,14 +10,14 @@ package struct ReferenceRecord: Sendable, Hashable {
         case failed
     }
 
-    /// As `Store.recorded` gives it.
+    /// The path in the form that `Store.recorded` gives it.
     package var path: String
-    /// nil if the file cannot be read.
+    /// The hash, or nil if the file cannot be read.
     package var sha256: String?
     /// The position of the only variant that is compared with it; nil for all.
     package var variantIndex: Int?
     package var status: Status
-    /// nil exactly if it is used by all metrics.
+    /// The reason why some metric does not use it. It is nil exactly if all do.
     package var reason: String?
 
     package init(path: String, sha256: String?, variantIndex: Int?, status: Status, reason: String?) {

@@ -2,6 +2,7 @@ internal import Foundation
 internal import GRDB
 internal import Synchronization
 
+/// Registers runs, and reads them back with their samples and videos.
 extension Store {
     /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a test set goes on
     /// from its last run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
@@ -226,7 +227,8 @@ extension Store {
         try settled(fetch(Self.runQuery + " ORDER BY run.id", Self.run))
     }
 
-    /// Runs whose process was killed are interrupted, though nobody could write so.
+    /// Marks runs as interrupted if they are recorded as running but no process uses the database. A killed process cannot
+    /// record that.
     private func settled(_ runs: [RunRecord]) -> [RunRecord] {
         guard runs.contains(where: { $0.state == .running }), claims == nil, !ClaimFile.isInUse(store: path)
         else { return runs }
