@@ -7,7 +7,7 @@ internal import Hashing
 internal import Glibc
 internal import Synchronization
 
-/// Runs, videos, features and scores in one SQLite file.
+/// The results database: runs, videos, features and scores in one SQLite file.
 ///
 /// Results are stored in transactions. Whenever the process ends, the file contains all finished results and no partial
 /// ones. No other file is needed. Several processes on one machine can use a store at the same time.
@@ -93,7 +93,7 @@ public final class Store: Sendable {
         }
     }
 
-    /// A copy of a store that stands in for it, and can only be read.
+    /// Creates a read-only store that stands in for `store`, and reads from a copy of its database.
     init(_ store: Store, reading copy: DatabaseQueue) {
         path = store.path
         folder = store.folder
@@ -142,8 +142,7 @@ public final class Store: Sendable {
     /// Stores all that `body` does in one transaction: everything or, if it throws, nothing.
     package func together(_ body: () throws -> Void) throws { try write { _ in try body() } }
 
-    /// What is made of the rows of a query, one row after another: a copy of all rows takes many times the memory of what
-    /// is made of them.
+    /// Runs a query and converts its rows one by one. Fetching all rows first would take many times the memory of the results.
     func fetch<Value>(
         _ sql: String, arguments: StatementArguments = [], _ make: (Row) throws -> Value
     ) throws -> [Value] {
@@ -158,7 +157,7 @@ public final class Store: Sendable {
         }
     }
 
-    /// Runs `body` on the connection that writes, for what SQLite does outside of transactions only.
+    /// Runs `body` on the writing connection without a transaction, for statements such as `ATTACH` and `VACUUM`.
     func outsideTransaction(_ body: (Database) throws -> Void) throws {
         try StoreError.translating(path, busySeconds) {
             try database.writeWithoutTransaction { connection in
@@ -189,12 +188,12 @@ extension Database {
         return result
     }
 
-    /// Runs a statement that is compiled once, for what is done with every video.
+    /// Runs a cached statement. It is compiled only once, which matters for statements that run for every video.
     func run(_ sql: String, _ arguments: StatementArguments) throws {
         try cachedStatement(sql: sql).execute(arguments: arguments)
     }
 
-    /// The same for a query of one number.
+    /// Runs a cached query that returns one integer, or nil if there is no row.
     func number(_ sql: String, _ arguments: StatementArguments) throws -> Int64? {
         try Int64.fetchOne(cachedStatement(sql: sql), arguments: arguments)
     }
@@ -202,8 +201,8 @@ extension Database {
     /// Adds a row.
     ///
     /// - Parameters:
-    ///   - conflict: what happens where the row is there already.
-    ///   - clause: the end of the statement, which may say more of that.
+    ///   - conflict: the resolution if the row exists already.
+    ///   - clause: text that ends the statement, such as an `ON CONFLICT` clause.
     func insert(
         or conflict: ConflictResolution = .abort, into table: String, _ row: Columns, _ clause: String = ""
     ) throws {
@@ -214,9 +213,9 @@ extension Database {
             StatementArguments(row.map(\.value)))
     }
 
-    /// The id of a row, which is added where it is not there yet.
+    /// Returns the id of a row, and inserts the row if it does not exist yet.
     ///
-    /// - Parameter keys: how many of its columns, from the first, tell it from others.
+    /// - Parameter keys: the number of leading columns that identify the row.
     func identifier(in table: String, keys: Int = 1, _ row: Columns) throws -> Int64 {
         let condition = row.prefix(keys).map { "\($0.key) = ?" }.joined(separator: " AND ")
         let values = StatementArguments(row.prefix(keys).map(\.value))
@@ -242,7 +241,7 @@ extension Store {
         return moved(path) ?? path
     }
 
-    /// The file that lies beside this store as a recorded one lay beside it in a former folder; nil if there is none.
+    /// Returns the new path of a file that has moved together with the database, or nil if no such file exists.
     private func moved(_ path: String) -> String? {
         pathsAfterMove(of: path).first(where: FileManager.default.fileExists)
     }
@@ -285,7 +284,7 @@ struct StoreFile {
         configuration.acceptsDoubleQuotedStringLiterals = SQLiteLibrary.needsDoubleQuotedStrings
         configuration.prepareDatabase { [maximumPages] database in
             for function in Schema.seedFunctions { database.add(function: function) }
-            // So a new store can give space back to the disk in portions. Another file would be written to by this.
+            // This lets a new database shrink in steps. It is skipped for an existing file, which the pragma would write to.
             if try Int.fetchOne(database, sql: "PRAGMA page_count") == 0 {
                 try database.execute(sql: "PRAGMA auto_vacuum = INCREMENTAL")
             }
@@ -298,8 +297,8 @@ struct StoreFile {
         return configuration
     }
 
-    /// Opens the file for writing; makes it if need be and brings it up to date. Of several processes that do so at
-    /// once, one does it, and the others look again.
+    /// Opens the file for writing, and creates or migrates it if necessary. If several processes do so at once, one succeeds
+    /// and the others try again.
     ///
     /// Everything is in this one file between transactions: a write-ahead log, as older versions used, would hold what
     /// was done last, and could not be read from folders without write permission.
@@ -331,8 +330,8 @@ struct StoreFile {
         }
     }
 
-    /// Opens the file and leaves it as it is. What cannot be read like that, because a killed process or an older
-    /// version has left it, is read from a copy that is brought up to date.
+    /// Opens the file for reading without changing it. If a killed process or an older version has left it in a state that
+    /// cannot be read like that, a repaired and migrated copy is read instead.
     func openForReading() throws -> DatabaseQueue {
         guard FileManager.default.fileExists(atPath: path) else { throw StoreError.absent(path: path) }
         guard access(path, R_OK) == 0 else {
@@ -392,10 +391,11 @@ struct StoreFile {
         return cprocess_check_locks(descriptor, 0) != 0
     }
 
-    /// Nil for a store of an earlier version.
+    /// Opens the file read-only. Returns nil for a database of an earlier version.
     func openAsItIs() throws -> DatabaseQueue? { try openAsItIs(since: Migrations.currentVersion) }
 
-    /// The same for reading only videos, scores, features and the hashes of files.
+    /// Opens the file read-only to reuse its videos, scores, features and file hashes. Returns nil if its version is too old
+    /// for that.
     func openForReuse() throws -> DatabaseQueue? { try openAsItIs(since: Migrations.firstReusableVersion) }
 
     private func openAsItIs(since oldestVersion: Int) throws -> DatabaseQueue? {
@@ -405,7 +405,7 @@ struct StoreFile {
         return nil
     }
 
-    /// The copy is gone when it is closed.
+    /// Opens a migrated temporary copy, which disappears when it is closed.
     private func openCopy() throws -> DatabaseQueue {
         try withCopy { copy in
             let queue = try DatabaseQueue(path: copy, configuration: configuration(isReadOnly: true))
