@@ -164,7 +164,7 @@ package struct ScoreRecord: Sendable, Hashable, Codable {
             parts: parts, engine: engine)
     }
 
-    /// The same without a value.
+    /// Creates a score without a value, with the reason why it has none.
     package init(_ metric: MetricInfo, status: Status, cause: Reason, engine: EngineRecord?) {
         self.init(metric, status: status, engine: engine)
         self.cause = cause

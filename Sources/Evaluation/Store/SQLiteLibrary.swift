@@ -1,6 +1,6 @@
 internal import GRDBSQLite
 
-/// Whether this machine's SQLite can read the schema. An older one would call a sound database damaged.
+/// Checks that this machine's SQLite can read the schema. An older one would report a sound database as damaged.
 package enum SQLiteLibrary {
     /// The first version with `STRICT` tables.
     package static let oldestVersion: String = "3.37"

@@ -94,7 +94,7 @@ extension StoreError {
         }
     }
 
-    /// What an SQLite error means for the user of the store at `path`.
+    /// Converts an SQLite error into the error for the user of the database at `path`.
     init(_ error: DatabaseError, path: String, busySeconds: Double) {
         let text = error.message ?? "result code \(error.resultCode.rawValue)"
         switch error.resultCode {

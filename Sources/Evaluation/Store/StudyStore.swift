@@ -5,7 +5,7 @@ internal import GRDB
 package struct StudyAnswer: Sendable, Codable, Hashable {
     /// Number of the rater's page, from 0.
     package var task: Int
-    /// By question: the places of the chosen videos, or a rating for each of them.
+    /// The indices of the chosen videos, or a rating for each video, by question id.
     package var choices: [String: [Int]]
     package var seconds: Double
 
@@ -108,7 +108,7 @@ package final class StudyStore: Sendable {
         }
     }
 
-    /// Keeps answers; one to the same page replaces the earlier one.
+    /// Stores answers. A new answer to a page replaces the earlier one.
     package func save(_ answers: [StudyAnswer], of rater: Int) throws {
         try write { database in
             for answer in answers {

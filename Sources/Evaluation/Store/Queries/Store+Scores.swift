@@ -20,6 +20,7 @@ package struct ScoredVideo: Sendable {
     }
 }
 
+/// Stores and reads features, scores and the values of distribution metrics.
 extension Store {
     /// The hashes of the videos that have a score in a metric.
     ///
@@ -68,7 +69,7 @@ extension Store {
                     "preprocessing": feature.address.preprocessing, "kind": feature.address.kind.rawValue,
                     "content_sha256": feature.address.content, "row_count": feature.rows,
                     "column_count": feature.columns,
-                    // Every machine that this runs on keeps the lowest byte first, as the store does.
+                    // The floats are stored little-endian, which is the native order of every supported machine.
                     "elements": feature.elements.withUnsafeBytes { Data($0) },
                     "engine": try identifier(feature.engine, in: database),
                 ])
@@ -105,7 +106,7 @@ extension Store {
         WHERE extractor.hash = ? AND preprocessing = ? AND kind = ? AND content_sha256 = ?
         """
 
-    /// The metrics of each video that have a value in any run, or a reason in the file to have none; see `MetricInfo.column`.
+    /// Returns, for each video, the `MetricInfo.column` of the metrics that are finished or skipped in any run.
     package func settledMetrics(videos: [Int64]) throws -> [Int64: Set<String>] {
         try fetch(
             """
@@ -120,7 +121,7 @@ extension Store {
         .reduce(into: [:]) { $0[$1.video, default: []].insert($1.name) }
     }
 
-    /// Ids of the metrics for which a run has a value of each video, or a reason in the file to have none.
+    /// Returns, for each video, the ids of the metrics that are finished or skipped in a run.
     package func completedMetrics(run: Int64, videos: [Int64]) throws -> [Int64: Set<String>] {
         try fetch(
             """
@@ -156,7 +157,7 @@ extension Store {
     ///
     /// - Parameters:
     ///   - terms: the parts whose values are counted, by metric.
-    ///   - part: the only part that comes with a score: all of them would take most of the time.
+    ///   - part: the only part that is read with each score. Reading all parts would take most of the time.
     package func scores(run: Int64, terms: [String: String] = [:], part: String? = nil) throws
         -> [Int64: [ScoreRecord]]
     {
@@ -194,7 +195,7 @@ extension Store {
                 guard var score = metrics[row[1]] else { continue }
                 score.status = ScoreRecord.Status(rawValue: row[2]) ?? .failed
                 if let text: String = row[3] {
-                    // So do their reasons.
+                    // Many rows share a reason too, so each is parsed once.
                     let parts: String? = row[9]
                     score.cause = try reasons[parts ?? text] ?? Self.reason(text, parts: parts)
                     reasons[parts ?? text] = score.cause
@@ -243,7 +244,7 @@ extension Store {
         }
     }
 
-    /// Records that value for the SQL views, which cannot compute it.
+    /// Records a `ComparedSet` for the SQL views, which cannot compute it.
     ///
     /// - Parameter compared: nil if reports show the stored value.
     package func keep(_ compared: ComparedSet?, for score: SetScore, run: Int64) throws {
@@ -319,7 +320,7 @@ extension Store {
         package var variantID: String
     }
 
-    /// What any run has stored under this key, computed by the same program with the same kernels.
+    /// Returns the details that any run has stored under this key, if the same program computed them with the same kernels.
     package func setDetails(key: String, metric: String, engine: EngineRecord?) throws -> SetDetails? {
         try fetch(
             """
@@ -357,7 +358,7 @@ extension Store {
         }
     }
 
-    /// A reason by what it is made of; by its words where nothing else is known.
+    /// Restores a reason from its parts, or from its text if the parts are missing or unknown.
     static func reason(_ text: String?, parts: String?) throws -> Reason? {
         try parts.flatMap { Reason(parts: try CanonicalJSON.value([String].self, $0)) }
             ?? text.map(Reason.other)

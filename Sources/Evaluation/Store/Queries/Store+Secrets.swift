@@ -9,7 +9,8 @@ extension Schema {
         """
 }
 
-// A database has the signed links among the options. Earlier versions also stored credentials, in options and in reasons.
+// Masks secrets before results are read. A database has the signed links among its options, and earlier versions also stored
+// credentials in options and reasons.
 extension Store {
     /// The store as reports, exports and bundles read it. One with secrets is read from a copy in which they are masked, so
     /// that no writer of any format can show them. The file itself stays as it is.
@@ -38,7 +39,8 @@ extension Store {
         ) { $0[0] }
     }
 
-    /// Changes no other column, because a variable's value may also be a word of a prompt or of a path.
+    /// Masks the reasons of failures. No other column is changed, because a variable's value may also be a word of a prompt or
+    /// a path.
     private static func maskReasons(with known: KnownSecrets, in database: Database) throws {
         database.add(
             function: DatabaseFunction("masked_message", argumentCount: 1, pure: true) { values in

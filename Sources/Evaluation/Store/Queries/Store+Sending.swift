@@ -8,26 +8,26 @@ final class UsedSubsets: Sendable {
     let results = Mutex<[String: String]>([:])
 }
 
-/// What a copy of a database for other people has.
+/// The description of a copy of a database for other people: which runs it gets, and how their paths change.
 package struct SentResults: Sendable {
-    /// nil for a run that is part of no experiment.
+    /// The id of the experiment, or nil for a run that is part of none.
     package var experiment: Int64?
     package var runs: [Int64] = []
-    /// By SHA-256: the copy of a video, as seen from the new database.
+    /// The path of each video's copy relative to the new database, by SHA-256.
     package var videoPaths: [String: String] = [:]
-    /// By run and variant: the folder that finished videos came from, which their copies no longer tell.
+    /// The folder that finished videos came from, by run and variant index. The paths of their copies no longer tell it.
     package var videoFolders: [Int64: [Int: String]] = [:]
-    /// By the text of a plan file: the same with short paths.
+    /// The text of each plan file with short paths, by its original text.
     package var planTexts: [String: String] = [:]
 
-    /// What was seen of its videos and images, as findings are stored under it.
+    /// The hashes of the videos and images whose recorded traits are copied.
     package var contents: Set<String> = []
 
     package init(experiment: Int64?) { self.experiment = experiment }
 }
 
 extension Store {
-    /// By table: the columns that may name files of the machine.
+    /// The columns that may contain paths of this machine, by table.
     private static let columnsWithPaths: KeyValuePairs = [
         "run": ["plan", "machine"], "recorded_experiment": ["command", "plan"],
         "run_metric": ["reason"],
@@ -53,7 +53,8 @@ extension Store {
         ) { $0["path"] }
     }
 
-    /// By table, each after those that it refers to: the rows that a copy gets. Every other table stays empty.
+    /// The condition that selects the copied rows of each table. A table follows those that it refers to, and all others stay
+    /// empty.
     private static let sentRows: KeyValuePairs = [
         "engine": "true",
         "suite": "id IN (SELECT suite FROM whole.run WHERE id IN sent_run)",

@@ -1,5 +1,6 @@
 internal import GRDB
 
+/// Trims a run that has stopped early.
 extension Store {
     /// Takes the videos that a run has not needed out of it, and the samples that then have none. Videos and scores that were
     /// computed stay in the store for other runs.

@@ -1,7 +1,8 @@
 internal import GRDB
 
+/// Stores and reads the time that each stage of the work on a video took.
 extension Store {
-    /// Stages that an ended run has already stay as they were.
+    /// Stores the timings of a video. If an ended run has the video, its existing timings are not replaced.
     static func insert(_ timings: [Timing], video: Int64, _ origin: Origin, in database: Database) throws {
         guard !timings.isEmpty else { return }
         let isKept = try isKept(video, besides: origin.run, in: database)
@@ -43,12 +44,12 @@ extension Store {
         return Dictionary(uniqueKeysWithValues: seconds)
     }
 
-    /// What the stages of a run took, by name: means over its videos of seconds and operations, the largest memory and so on.
+    /// Returns the timing of each stage of a run: the mean seconds and operations over its videos, and the largest memory.
     ///
     /// The stage `generate` is the model's own time. Versions that recorded no `generate.wait` included loading and writing in
     /// it, which are subtracted here.
     ///
-    /// - Parameter variantIndex: of these videos alone; nil for all.
+    /// - Parameter variantIndex: the variant whose videos count, or nil for all.
     package func stages(run: Int64, variantIndex: Int? = nil) throws -> [Timing] {
         try fetch(
             """

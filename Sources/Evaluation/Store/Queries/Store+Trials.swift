@@ -1,5 +1,6 @@
 internal import GRDB
 
+/// Recognises trials, so that pruning keeps the videos of the full experiment before them.
 extension Store {
     /// The options with which a command takes only some samples of its test sets.
     private static let selectingOptions = ["--limit", "--skip", "--categories", "--include", "--exclude"]

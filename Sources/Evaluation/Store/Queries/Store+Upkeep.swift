@@ -1,6 +1,7 @@
 internal import Foundation
 internal import GRDB
 
+/// Shrinks the database by removing cached features, and checks its integrity.
 extension Store {
     /// The result of pruning. All sizes are in bytes.
     package struct Pruning: Sendable, Hashable, Codable {
@@ -39,9 +40,9 @@ extension Store {
             bytes: after.bytes, unused: try unusedBytes())
     }
 
-    /// Does work whose journal has to fit on the disk in portions of 1, 2, 4, … as far as there is room.
+    /// Calls `work` with portions of 1, 2, 4, …, and with smaller ones if the disk has no room for SQLite's journal.
     ///
-    /// - Parameter work: does as much and returns whether something may be left.
+    /// - Parameter work: does one portion of the given size, and returns whether more may be left.
     /// - Throws: `StoreError.full` where there is no room for a portion of 1.
     private func inPortions(_ work: (Int) throws -> Bool) throws {
         var portion = 1
@@ -87,8 +88,8 @@ extension Store {
         } catch StoreError.full {}
     }
 
-    /// A store of an earlier version cannot be cut in portions before it has been written anew, which takes as much
-    /// space as is left in it.
+    /// Rewrites a database of an earlier version with `VACUUM`, so that it can shrink in steps. That needs as much free space
+    /// as the remaining data.
     private func rewriteOldFile() throws {
         try outsideTransaction { database in
             guard try Int.fetchOne(database, sql: "PRAGMA auto_vacuum") == 0 else { return }

@@ -1,6 +1,7 @@
 internal import Foundation
 internal import GRDB
 
+/// Claims videos for a process, and records their files or failures.
 extension Store {
     /// The result of claiming a video for this process.
     package enum Claim: Sendable, Hashable {
@@ -38,7 +39,7 @@ extension Store {
     /// A finished video file with this SHA-256, from any run.
     package func file(sha256: String) throws -> VideoFile? { try files(sha256: [sha256])[sha256] }
 
-    /// The same for several, by SHA-256, in one look at the store.
+    /// Returns the finished files for several hashes, by SHA-256, in one transaction.
     package func files(sha256 contents: some Sequence<String>) throws -> [String: VideoFile] {
         try read { database in
             let statement = try database.cachedStatement(
@@ -146,7 +147,8 @@ extension Store {
         try database.number(endedRuns + " LIMIT 1", ["video": video, "run": run]) != nil
     }
 
-    /// The row for another answer to what a video was asked for. Runs that have ended keep the one that they have.
+    /// Returns the row to which a new result of a video is written. If an ended run has the video, it keeps the old row, and
+    /// the other runs get a new one.
     static func renew(_ video: Int64, for run: Int64?, in database: Database) throws -> Int64 {
         guard try isKept(video, besides: run, in: database) else {
             try removeScores(of: video, in: database)
@@ -172,7 +174,7 @@ extension Store {
         return renewed
     }
 
-    /// Scores that other videos with the same contents show stay, as theirs.
+    /// Removes the scores of a video. A score that another video with the same contents shows is handed over to that video.
     private static func removeScores(of video: Int64, in database: Database) throws {
         guard
             try database.number(

@@ -1,5 +1,6 @@
 internal import GRDB
 
+/// Corrects the recorded origin of weights.
 extension Store {
     /// Corrects rows that call the request's weights official although they are now known not to be verified.
     ///

@@ -1,5 +1,6 @@
 internal import GRDB
 
+/// Removes scores from a run without deleting them.
 extension Store {
     /// Takes the values of a metric for some videos out of a run. They stay in the store, under their keys.
     package func withdraw(_ metric: String, ofVideos videos: [Int64], from run: Int64) throws {

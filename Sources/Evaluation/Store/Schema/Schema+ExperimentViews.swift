@@ -1,7 +1,8 @@
+/// The SQL for experiments and the status of their test sets.
 extension Schema {
     static let lastExperiment = "(SELECT max(id) FROM recorded_experiment)"
 
-    /// Of a row of `run`: its test set's name in a sweep.
+    /// The expression that gives, for a row of `run`, the name of its test set in a sweep.
     static let testSetOfRun = "json_extract(plan, '$.reportFolder')"
 
     /// The one definition of `TestSetStatus`, for the program and for the views.

@@ -1,3 +1,4 @@
+/// The SQL view of the settings of each variant.
 extension Schema {
     static let settingsView = """
         -- One row for each variant and setting. One whose origin is unknown counts as a factor if it differs between variants.

@@ -1,3 +1,4 @@
+/// The SQL view of the means that reports show.
 extension Schema {
     /// The means of a report, also while a run is going on. They follow `CommonSamples` of `Analysis`.
     ///

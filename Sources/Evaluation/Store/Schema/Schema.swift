@@ -1,4 +1,4 @@
-/// The tables of a store as this version makes them. Whoever changes them adds a migration.
+/// The tables of a database as this version creates them. Any change to them needs a migration.
 enum Schema {
     static let tables = """
         -- A test set in one version: what was to be generated and scored.
