@@ -1,19 +1,20 @@
 import Analysis
 import Store
 
-/// A blind study: what is shown to whom. It is stored with the answers and never shown to raters.
+/// The plan of a human evaluation: its questions, its clips, and the pages that each rater sees. It is stored with the answers
+/// and never shown to raters.
 package struct BlindStudy: Sendable, Codable, Equatable {
     package typealias Form = ReportContent.People.Form
 
-    /// Name in the study's folder.
+    /// The name of the study's database in its folder.
     package static let fileName = "study.sqlite"
 
     /// A run whose videos are judged.
     package struct Source: Sendable, Codable, Equatable {
-        /// Seen from the study's folder where both can move together.
+        /// The path of the run's database. It is relative to the study's folder if both can move together.
         package var store: String
         package var run: Int64
-        /// The folder that the run wrote its report to, seen likewise.
+        /// The folder that the run wrote its report to, in the same form as `store`.
         package var home: String
 
         private enum CodingKeys: String, CodingKey { case store, run, home }
@@ -25,7 +26,7 @@ package struct BlindStudy: Sendable, Codable, Equatable {
 
     /// A video as raters get it.
     package struct Clip: Sendable, Codable, Equatable {
-        /// Name in the folder `media`; says nothing about the video.
+        /// The file's name in the folder `media`. It reveals nothing about the video.
         package var file: String
         package var sample: String
         package var category: String
@@ -45,11 +46,11 @@ package struct BlindStudy: Sendable, Codable, Equatable {
 
     /// One page of one rater.
     package struct Task: Sendable, Codable, Equatable {
-        /// Numbers of clips, in the order shown.
+        /// Indices into the study's `clips`, in the order shown.
         package var clips: [Int]
-        /// The clip that an attentive rater prefers, where the others are corrupted copies of it.
+        /// The clip that an attentive rater prefers, if this page is an attention check. The others are corrupted copies of it.
         package var check: Int?
-        /// The earlier page that is asked again.
+        /// The index of the earlier page that this one repeats, if any.
         package var repeats: Int?
 
         private enum CodingKeys: String, CodingKey { case clips, check, repeats }
@@ -104,7 +105,7 @@ package struct StudyWords: Sendable, Codable, Equatable {
     package struct Question: Sendable, Codable, Equatable {
         package var id: String
         package var text: String
-        /// What is meant, in a sentence.
+        /// A sentence that explains the question.
         package var explanation: String?
 
         private enum CodingKeys: String, CodingKey { case id, text, explanation }
@@ -115,7 +116,7 @@ package struct StudyWords: Sendable, Codable, Equatable {
     }
 
     package var questions: [Question]
-    /// Everything else by its name in the file.
+    /// The other texts of the pages, by their keys in the file.
     package var texts: [String: String]
 
     private enum CodingKeys: String, CodingKey { case questions, texts }

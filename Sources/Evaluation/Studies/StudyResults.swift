@@ -3,16 +3,17 @@ import Foundation
 import Statistics
 import Store
 
-/// What the answers of a study say.
+/// Analyses the answers of a human evaluation: it excludes inattentive raters, scores each model, and correlates the ratings
+/// with the metrics.
 package struct StudyResults {
     package typealias People = ReportContent.People
 
     private let study: BlindStudy
-    /// By rater, then by page; nil where there is no answer yet.
+    /// The answers by rater and page, or nil where there is none yet.
     private let answers: [[StudyAnswer?]]
     private let excluded: [Int: String]
     private let bootstrap = PigeonholeBootstrap()
-    /// Numbers of the samples.
+    /// The index of each sample, by name.
     private let samples: [String: Int]
 
     /// One rater's opinion of one video, or of a pair of them.
@@ -64,6 +65,7 @@ package struct StudyResults {
         answers.map { ($0.count { $0 != nil }, $0.count) }
     }
 
+    /// Counts the attention checks and repeated pages that a rater has answered, and those that the rater has failed.
     private static func checks(_ study: BlindStudy, _ tasks: [BlindStudy.Task], _ answers: [StudyAnswer?])
         -> (
             failed: Int, answered: Int
@@ -88,7 +90,7 @@ package struct StudyResults {
         return (failed, answered)
     }
 
-    /// Whether two answers about the same videos have nothing in common, in any question.
+    /// Whether two answers about the same videos contradict each other in every question.
     private static func contradict(
         _ form: BlindStudy.Form, _ one: (BlindStudy.Task, StudyAnswer),
         _ other: (BlindStudy.Task, StudyAnswer)
@@ -169,7 +171,7 @@ package struct StudyResults {
                 (spread($0, over: raters, of: answers.count), spread($1, over: judged, of: samples.count)))
         }
         let clusters = min(raters.count, judged.count)
-        // So few may all agree by chance.
+        // With at most three raters or samples, all may agree by chance.
         let isKnown = clusters > 3
         let order = study.variantIDs.indices.filter { values[$0].isFinite }.sorted { values[$0] > values[$1] }
         // Strengths differ by a factor, whose uncertainty does not depend on how large they are.
@@ -246,12 +248,12 @@ package struct StudyResults {
         }
     }
 
-    /// More answers of the same kind that show a difference with 80 % power at the 5 % level: N·((z₀.₉₇₅ + z₀.₈)·SE/d)² − N.
+    /// Returns how many more answers would show a difference with 80 % power at the 5 % level: N·((z₀.₉₇₅ + z₀.₈)·SE/d)² − N.
     ///
     /// - Returns: 0 where there are enough, nil without a difference.
     private func missing(difference: Double, _ resampled: PigeonholeBootstrap.Resampled, answers: Int) -> Int?
     {
-        // The standard error from the middle of the resamples; a few without any win are far off.
+        // The standard error comes from the central 68 % of the resamples, because a few without any win are far off.
         var middle = bootstrap
         middle.level = 0.683
         guard difference > 0, let within = middle.interval(resampled) else { return nil }
@@ -263,7 +265,7 @@ package struct StudyResults {
         return more <= 0 ? 0 : more < 1e6 ? max(1, Int(more.rounded(.up))) : nil
     }
 
-    /// By sample: the ratings that each video or pair got.
+    /// Returns the ratings that each video or pair got, grouped by sample.
     private func groups(_ judgements: [Judgement]) -> [[[Double]]] {
         Dictionary(grouping: judgements, by: \.sample).sorted { $0.key < $1.key }.map { _, ownJudgements in
             let pairs = Dictionary(grouping: ownJudgements) { [$0.variantIndex, $0.other] }
@@ -278,16 +280,16 @@ extension StudyResults {
     /// Fewest videos that a correlation is computed from.
     private static let fewestVideos = 8
 
-    /// A judged video: what people and a metric say of it.
+    /// A judged video, with its mean rating and its score in a metric.
     private struct Point {
         var sample: Int
         var people: Double
         var metric: Double
     }
 
-    /// Over all videos and by category, for every metric of single videos.
+    /// Returns the correlation of the ratings with every per-video metric, over all videos and by category.
     private func correlations(_ judgements: [Judgement], _ content: ReportContent) -> [People.Correlation] {
-        // What people say of a video: the mean over its judgements, of a pair also the other one's.
+        // The judgements of each video. The second video of a pair gets the opposite of the first one's.
         var opinions: [[Int]: [Double]] = [:]
         for judgement in judgements {
             opinions[[judgement.sample, judgement.variantIndex], default: []].append(judgement.value)
@@ -322,7 +324,7 @@ extension StudyResults {
         }
     }
 
-    /// Spearman's ρ of what is left when every sample's mean is taken off, since people compare videos of one sample.
+    /// Returns Spearman's ρ after subtracting each sample's mean, because raters compare only videos of one sample.
     private func correlation(_ metric: String, _ category: String?, _ points: [Point]) -> People.Correlation?
     {
         let groups = Dictionary(grouping: points, by: \.sample).sorted { $0.key < $1.key }.map(\.value)
