@@ -5,8 +5,9 @@ import Harness
 import Store
 import Synchronization
 
-/// Shows the runs of one or more stores while they happen. It only reads.
+/// The web pages of `i2vbench view`, which show the runs of one or more databases while they are in progress. It only reads.
 public final class LiveView: Sendable {
+    /// A cached page, with the time that it took to build and the time at which it expires.
     private struct Kept {
         var html: String
         var cost: Duration
@@ -14,34 +15,35 @@ public final class LiveView: Sendable {
     }
 
     private let folder: String
-    /// In the order in which they were found: their numbers stand in links.
+    /// The paths of the databases, in the order in which they were found. Links contain their indices, so the order must not
+    /// change.
     private let known = Mutex<[String]>([])
-    /// Stands before every path. Even on 127.0.0.1, the other users of a machine can reach the server.
+    /// A random prefix of every path. Even on 127.0.0.1, the other users of a machine can reach the server.
     private let secret = StudyMaker.secret()
     private let pages = Mutex<[String: Kept]>([:])
-    /// By the path of the store that they will be merged into.
+    /// The combined results of unmerged shards, by the path of the database that they will be merged into.
     private let overviews = Mutex<[String: Results]>([:])
 
-    /// What a results folder has at this moment.
+    /// The current results of a folder.
     private struct Results {
         var store: Store
-        /// Those that `store` includes before their merge.
+        /// The unmerged shards that `store` includes, if any.
         var shards: UnmergedShards?
     }
 
-    /// At most this share of one processor is spent on pages.
+    /// The largest fraction of one CPU core that is spent on building pages.
     private static let share = 0.02
     private static let playable = [
         "mp4": "video/mp4", "m4v": "video/mp4", "webm": "video/webm", "gif": "image/gif",
         "webp": "image/webp", "png": "image/png", "apng": "image/apng",
     ]
 
-    /// nil for a format that browsers do not play.
+    /// Returns the MIME type of a file, or nil for a format that browsers do not play.
     private static func mediaType(of path: String) -> String? {
         playable[(path as NSString).pathExtension.lowercased()]
     }
 
-    /// - Parameter folder: a results folder, a folder of such, or a store.
+    /// - Parameter folder: a results folder, a folder of results folders, or a database.
     /// - Throws: `RunnerError.option` where there is no store.
     public init(folder: String) throws {
         self.folder = folder
@@ -71,7 +73,7 @@ public final class LiveView: Sendable {
             .map { $0 + "/store.sqlite" }
     }
 
-    /// nil before the first backup of a shard.
+    /// Opens the results of a database and its shards. Returns nil if neither the database nor a shard's backup exists yet.
     private func results(at path: String) throws -> Results? {
         guard path.hasSuffix("/store.sqlite"), let shards = try UnmergedShards(in: path.parentFolder) else {
             guard FileManager.default.fileExists(atPath: path) else { return nil }
@@ -107,7 +109,7 @@ public final class LiveView: Sendable {
             let begin = clock.now
             guard let html = try html(page, request.query) else { return .notFound }
             let cost = clock.now - begin
-            // All pages that somebody looks at share the time.
+            // All cached pages share that budget, so a page stays cached in proportion to their total cost.
             pages = pages.filter { $0.key != key && $0.value.until > begin }
             let all = pages.values.reduce(cost) { $0 + $1.cost }
             pages[key] = Kept(html: html, cost: cost, until: clock.now + all / Self.share)
@@ -138,7 +140,7 @@ public final class LiveView: Sendable {
 
     private func shownRun(_ name: String?) throws -> ShownRun? {
         let numbers = (name ?? "").split(separator: ":").compactMap { Int64($0) }
-        // The name stands in links, so nothing else may be in it.
+        // The name is put into links, so it must contain nothing but the two numbers.
         guard let name, numbers.count == 2, name == "\(numbers[0]):\(numbers[1])",
             stores.indices.contains(Int(numbers[0]))
         else { return nil }
@@ -163,7 +165,7 @@ public final class LiveView: Sendable {
         return .file(URL(fileURLWithPath: path), type: type)
     }
 
-    /// Only letters that stand for themselves in any address.
+    /// Returns the relative URL of a video. Its stem needs no escaping.
     private static func address(_ shown: ShownRun, _ video: Int64, _ path: String) -> String {
         "video-\(shown.name.replacing(":", with: "-"))-\(video).\((path as NSString).pathExtension)"
     }
@@ -299,7 +301,7 @@ extension LiveView {
         return Self.page(results.title, "<p><a href=\"./\">All runs</a></p><div data-live>\(body)</div>")
     }
 
-    /// Custom test sets, and test sets that a plan has named, go by their names.
+    /// Returns the title of a run's test set. Custom test sets, and those that a plan has named, are shown by their names.
     private static func testSetTitle(of run: RunRecord) -> String {
         let name = (try? run.decodedPlan())?.testSetName ?? run.testSet.name
         return name == run.testSet.name ? run.testSet.title : name
@@ -329,7 +331,8 @@ extension LiveView {
                 + (try HTMLRenderer(title: "", anchors: "report?run=\(one.name)").part(blocks)))
     }
 
-    /// Variants to compare: none for those that belong together by name, or for the only one of each run.
+    /// Returns pairs of all variants of two runs. The list is empty if `RunComparison` can pair them itself, by title or
+    /// because each run has only one.
     private static func pairs(_ runs: [Report]) -> [RunComparison.Pair] {
         let titles = runs.map { $0.content.variants.filter(\.competes).map(\.title) }
         guard titles.contains(where: { $0.count > 1 }), Set(titles[0]).isDisjoint(with: titles[1]) else {

@@ -64,7 +64,7 @@ package struct StudyServer: Sendable {
         }
     }
 
-    /// What a rater's browser gets. Nothing in it tells which model made a video.
+    /// Returns the JSON for a rater's browser. Nothing in it tells which model made a video.
     ///
     /// - Parameter isServed: whether answers can be sent; else the browser keeps them.
     private func pages(of rater: Int, isServed: Bool) throws -> JSONObject {
@@ -96,10 +96,10 @@ package struct StudyServer: Sendable {
         }
     }
 
-    /// Takes the answers of a file that a rater saved.
+    /// Imports the answers from a file that a rater has saved.
     ///
     /// - Returns: the rater's number from 1, and how many answers there were.
-    /// - Throws: `RunnerError.option` for a file that is none of this study.
+    /// - Throws: `RunnerError.option` for a file that does not belong to this study.
     package func take(_ file: String) throws -> (rater: Int, answers: Int) {
         func wrong(_ found: String) -> RunnerError {
             .option(

@@ -5,6 +5,7 @@ import Records
 import Synchronization
 import Tensor
 
+/// An HTTP request, reduced to what the pages need.
 struct WebRequest: Sendable {
     var path: String
     var query: [String: String]
@@ -12,6 +13,7 @@ struct WebRequest: Sendable {
     var body: Data?
 }
 
+/// The answer that a page gives to a `WebRequest`.
 enum WebResponse: Sendable {
     case html(String)
     case json(String)
@@ -23,7 +25,7 @@ enum WebResponse: Sendable {
     static let notFound = WebResponse.refused(404, "There is nothing at this address.")
 }
 
-/// Shows pages to browsers: on this machine alone, or to everybody who has the link.
+/// A small HTTP server for the live view and for studies. By default only this machine can reach it.
 ///
 /// Only what `answer` returns is ever sent; no path of a request reaches the disk.
 public struct WebServer: Sendable {
@@ -106,7 +108,7 @@ public struct WebServer: Sendable {
     private static func respond(
         to request: HTTPRequest, isLocal: Bool, _ answer: @Sendable (WebRequest) throws -> WebResponse
     ) async -> HTTPResponse {
-        // A page of another site could reach this machine under a name of its own.
+        // This prevents DNS rebinding, by which a page of another site could reach this machine under that site's name.
         if isLocal, !isOwn(host: request.headers[.host]) {
             return plain(403, "This server answers on localhost only.")
         }
@@ -132,7 +134,7 @@ public struct WebServer: Sendable {
             case .file(let file, let type):
                 let handler = FileHTTPHandler(path: file, contentType: type)
                 var request = request
-                // Whoever asks for no real part gets the whole file.
+                // An invalid `Range` header is ignored, so the whole file is sent.
                 if !isPart(request.headers[.range]) { request.headers[.range] = nil }
                 return protected(try await handler.handleRequest(request))
             case .refused(let code, let reason): return plain(code, reason)
@@ -177,7 +179,7 @@ public struct WebServer: Sendable {
                 headers: [.contentType: "text/plain; charset=utf-8"], body: Data(text.utf8)))
     }
 
-    /// Nothing is fetched from elsewhere, links with secrets are told to nobody, and no other site frames the page.
+    /// Adds the headers that forbid loading from other sites, passing on secret links as referrers, framing and caching.
     private static func protected(_ response: HTTPResponse) -> HTTPResponse {
         var response = response
         response.headers[HTTPHeader("Content-Security-Policy")] =
