@@ -59,8 +59,8 @@ public struct Evaluation: Sendable {
         set { context.downloads = newValue }
     }
 
-    /// How many videos are scored at once, with the threads divided among them; nil for as many as are good for this
-    /// machine. Results do not depend on it.
+    /// The number of videos that are scored in parallel, with the threads divided among them. If it is nil, a number that suits
+    /// this machine is used. Results do not depend on it.
     public var jobs: Int? {
         get { context.jobs }
         set { context.jobs = newValue }
@@ -126,8 +126,8 @@ public struct Evaluation: Sendable {
     /// Downloads missing weights, generates and scores what is missing, and writes the report.
     ///
     /// - Parameters:
-    ///   - observer: is told how it goes on.
-    ///   - interruption: ends the evaluation after the video in hand when it is requested; so does cancelling the task.
+    ///   - observer: receives progress and messages.
+    ///   - interruption: ends the evaluation after the current video when it is requested; so does cancelling the task.
     /// - Throws: `Interrupted`, with everything finished kept; `CancellationError` for a download; the errors of the
     ///   modules when it cannot go on. A video that cannot be made or scored is no error: the report names it.
     public func run(

@@ -12,15 +12,17 @@ import Store
 import StoredWork
 import Tensor
 
-/// Runs the plan whose only metrics and models are those of a table of scores. Its videos need not be on this machine.
+/// Imports a table of scores as a run whose metrics and models are those of the table. The videos need not be on this machine.
 package struct ScoreImport {
     private let testSet: any TestSet
     private let table: ScoreTable
     private let metrics: [RatedMetric]
     private let file: String
-    /// By variant, if a pattern has named their factors.
+    /// The label of each variant, by its name. There are labels only if a file pattern has named the variants.
     private var labels: [String: VariantLabel] = [:]
 
+    /// Reads a table whose rows name the samples of a test set.
+    ///
     /// - Parameters:
     ///   - model: the name of the folder whose videos are the test set; nil for other test sets.
     ///   - lower: the metrics in which lower values are better.
@@ -41,9 +43,10 @@ package struct ScoreImport {
         try metrics.require(lower)
     }
 
-    /// For scores of the videos that a pattern divides into variants, as `score` would.
+    /// Reads a table whose rows name the videos that a file pattern divides into variants, as `score` would.
     ///
-    /// - Returns: nil unless the pattern fits several videos of a sample, and the rows name these. It is then a test set.
+    /// - Returns: nil unless the pattern matches several videos of a sample and the rows name these. The caller then treats the
+    ///   pattern as a test set.
     package init?(
         _ file: String, options: InputOptions, pattern: String, in registry: TestSetRegistry, lower: [String]
     )
@@ -97,7 +100,8 @@ package struct ScoreImport {
         return EvaluationReport(report: written, outcome: outcome, folder: home, isWritten: writesReport)
     }
 
-    /// A report shows only its own experiment.
+    /// Returns a note on the metrics of the previous experiment that the new report lacks, because a report shows only one
+    /// experiment.
     private static func noteOnHiddenMetrics(in store: Store, of folder: ResultFolder, by plan: RunPlan) throws
         -> Note?
     {
@@ -147,7 +151,7 @@ package struct ScoreImport {
         return resolved
     }
 
-    /// Stores everything at once, so that an import is there as a whole or not at all.
+    /// Stores all scores in one transaction, so that an import is never partial.
     private func keep(_ resolved: ResolvedPlan, as run: Int64, in store: Store, _ note: (Note) -> Void) throws
     {
         let videos = try store.videos(run: run)

@@ -76,7 +76,7 @@ public struct VideoGeneration {
     /// The weights of the generator and of the painter.
     package var weights: [WeightIdentity] { generator.identity.weights + (painter?.model.weights ?? []) }
 
-    /// What a viewer must know of the weights: `synthetic weights`, `demo weights` and so on.
+    /// A label for the kinds of weights in use, such as `synthetic weights` or `demo weights`.
     public var weightsLabel: String {
         let provenances = Provenance.allCases.filter { provenance in
             weights.contains { $0.provenance == provenance }
@@ -85,7 +85,7 @@ public struct VideoGeneration {
         return provenances.map { "\($0.rawValue) weights" }.joined(separator: " and ")
     }
 
-    /// What the user should know before the video is made: about its settings, weights, prompts and image.
+    /// The warnings about the settings, weights, prompts and image, to be shown before the video is made.
     package var warnings: [String] {
         get throws {
             let abilities = generator.abilities
@@ -180,7 +180,7 @@ public struct VideoGeneration {
         return encoding
     }
 
-    /// The first frame out of the prompt; nil without a painter.
+    /// Generates the first frame from the prompt. Returns nil if there is no `painter`.
     private func paint(_ observer: any RunObserver, _ interruption: Interruption) throws -> RGBImage? {
         guard let painter else { return nil }
         observer.begin(.firstFrame, total: painter.steps, done: 0)
@@ -218,7 +218,7 @@ public struct VideoGeneration {
     }
 }
 
-/// Frames of a video, evenly spaced, and of the layout that guided it, on one picture.
+/// Collects evenly spaced frames of a video, and of the layout that guided it, for a contact sheet.
 private struct FrameSheet {
     private static let columns = 8
     private let indices: [Int]
@@ -241,7 +241,9 @@ private struct FrameSheet {
         seen += 1
     }
 
-    /// - Parameter label: what a reader must know of the weights.
+    /// Writes the sheet as a PNG file.
+    ///
+    /// - Parameter label: the kinds of weights that made the video.
     func write(to path: String, label: String) throws {
         var rows: [ContactSheet.Row] = []
         if let layout {

@@ -10,15 +10,17 @@ import Tensor
 
 /// Scores one batch of videos after another with networks that stay loaded, as in a training loop.
 ///
-/// Values are those of an ``Evaluation`` of the same videos. No report is written; features of the reference are kept in the
-/// evaluation's store.
+/// The values equal those of an ``Evaluation`` of the same videos. No report is written. The features of the reference videos
+/// are cached in the evaluation's database.
 package final class BatchScorer {
     private let configuration: RunConfiguration
     private var context: EvaluationContext
     private let store: Store
 
+    /// Opens the database and downloads any missing weights.
+    ///
     /// - Parameter evaluation: metrics, weights, reference and device of every batch. Its own videos are not scored.
-    /// - Throws: `StoreError`, and what downloading missing weights throws.
+    /// - Throws: `StoreError`, and the errors of a download.
     package init(_ evaluation: Evaluation, observer: any RunObserver = SilentObserver()) throws {
         configuration = evaluation.configuration
         context = evaluation.context
@@ -35,6 +37,8 @@ package final class BatchScorer {
         context.isOffline = true
     }
 
+    /// Scores one batch.
+    ///
     /// - Parameters:
     ///   - videos: as in ``Evaluation``.
     ///   - prompts: a file of prompts by video name.

@@ -13,7 +13,7 @@ import Tensor
 /// What the evaluations of one command share: the results folder, the store, the weights and the division of the work.
 package struct EvaluationContext: Sendable {
     package var folder: ResultFolder
-    /// Path of the store; nil for `store.sqlite` in the folder.
+    /// The path of the database. If it is nil, the database is `store.sqlite` in the results folder.
     package var store: String?
     package var testSetRegistry: TestSetRegistry
     package var locator: WeightLocator
@@ -25,10 +25,10 @@ package struct EvaluationContext: Sendable {
     package var jobs: Int?
     /// Whether to retry files that crashed the program before.
     package var retriesCrashed = false
-    /// Whether to compute again what neighbouring results have.
+    /// Whether to compute everything anew instead of copying finished work from other results folders.
     package var recomputes = false
     package var role = ProcessRole.alone
-    /// What a dry run reads instead of the store, where shards have results that the store lacks.
+    /// Opens the database that a dry run reads if shards have results that are not merged yet.
     package var overview: (@Sendable () throws -> Store?)?
     /// The folders of shards and of a backup, whose videos the command may reuse.
     package var spareFolders: [String] = []
@@ -38,11 +38,11 @@ package struct EvaluationContext: Sendable {
     package var keepsVideos = false
     /// Whether pages and pictures are written. Without them, the database gets the same contents.
     package var writesReports = true
-    /// Further databases whose names for the code of custom models and metrics apply: those of a merge.
+    /// The databases of the shards in a merge. They also identify the code of custom models and metrics.
     package var otherStores: [String] = []
     /// The database of the experiment that the command repeats. It identifies the code of scripts, but supplies no videos.
     package var originalStore: String?
-    /// The run in it whose samples a limit selects.
+    /// The id of the repeated run in `originalStore`. A limit on the number of samples selects the samples of that run.
     package var originalRun: Int64?
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
@@ -53,7 +53,8 @@ package struct EvaluationContext: Sendable {
         self.locator = locator
     }
 
-    /// Scripts may have been edited since the last evaluation.
+    /// A copy that has forgotten what it knew of scripts and of other results folders, which may have changed since the last
+    /// evaluation.
     package var withNewPrograms: EvaluationContext {
         var context = self
         context.programs = ExternalPrograms()
@@ -63,7 +64,7 @@ package struct EvaluationContext: Sendable {
 
     package var storePath: String { store ?? folder.path + "/store.sqlite" }
 
-    /// All databases whose results may be mixed; its own is the first.
+    /// The paths of all databases whose results may be mixed. The command's own database is the first.
     var stores: [String] {
         let original = originalStore.map { [$0] } ?? []
         return [storePath] + otherStores + original + spareFolders.map { $0 + "/store.sqlite" }
@@ -98,7 +99,7 @@ package struct EvaluationContext: Sendable {
     func withSettings<Result>(
         _ compute: Compute, isScoring: Bool = true, _ body: () throws -> Result
     ) throws -> Result {
-        // Videos are hashed before the first one is scored. What is kept until then is not read twice.
+        // Videos are hashed before the first one is scored. Files that fit into `room` stay in memory and are not read twice.
         let room = isScoring ? min(1 << 30, ProcessMemory.available / 16) : 0
         let digests = FileDigests(known: Store.digests(at: storePath), journal: locator.digests, room: room)
         return try FileDigests.$current.withValue(digests) {
@@ -109,9 +110,9 @@ package struct EvaluationContext: Sendable {
     }
 }
 
-/// What a process does when one command uses several devices.
+/// The role of a process when one command uses several devices.
 package enum ProcessRole: Sendable {
-    /// Everything.
+    /// The process does all the work itself.
     case alone
     /// Plans, has other processes generate and score the videos, then computes distribution metrics and reports.
     case coordinator(any ShardProcesses)

@@ -8,16 +8,16 @@ import Store
 import StoredWork
 import Tensor
 
-/// A known answer that concerns the weights of a plan.
+/// A known-answer check (a test of a network against a recorded output), with the weights that a plan uses for that network.
 private struct PlannedCheck {
     var answer: KnownAnswer
     var weights: [WeightIdentity]
-    /// Where they may have come from.
+    /// The choices of weights that may have supplied `weights`.
     var choices: [WeightChoice]
 
     var hashes: [String] { weights.map(\.sha256) }
 
-    /// Other weights, such as a user's checkpoint, have no known answers.
+    /// Whether all weights are official. Other weights, such as a user's checkpoint, have no known answers.
     var isOfOfficialWeights: Bool { weights.allSatisfy { [.official, .unverified].contains($0.provenance) } }
 
     static func all(in plan: RunPlan, _ configuration: RunConfiguration) -> [PlannedCheck] {
@@ -47,7 +47,7 @@ private struct PlannedCheck {
     }
 }
 
-/// A run is not begun with a network that computes something else than it should.
+/// The error that prevents a run because a network does not give its known answer.
 private struct FailedChecks: UserFacingError {
     let checks: [WeightCheck]
     let exitCode: Int32 = 65
@@ -60,17 +60,18 @@ private struct FailedChecks: UserFacingError {
     }
 }
 
+/// Before a long run, the driver checks that the networks reproduce their known answers on this device.
 extension EvaluationDriver {
-    /// The number of the plan that has a worker run the checks instead.
+    /// The plan index that tells a worker process to run the checks instead of a plan.
     static let planOfChecks = -1
 
     private static let longSeconds = 600.0
-    /// For runs whose time is unknown.
+    /// A run whose time cannot be estimated counts as long if it has at least this many videos.
     private static let manyVideos = 100
 
     /// Runs the quick checks of the plans' networks before a long run.
     ///
-    /// - Throws: an error if one fails that has passed on our machines.
+    /// - Throws: `FailedChecks` if a check fails that has passed on our machines.
     func checkWeights(
         of plans: [RunPlan], _ estimates: [PlanEstimate], _ observer: any RunObserver,
         _ interruption: Interruption
@@ -123,7 +124,8 @@ extension EvaluationDriver {
         }
     }
 
-    /// For jobs on nodes without internet access. What cannot be had is reported by those jobs.
+    /// Downloads the inputs of the checks for jobs on nodes without internet access. The jobs themselves report any missing
+    /// input.
     package func downloadCheckInputs(of plans: [RunPlan], observer: any RunObserver) throws {
         let checker = checker(observer, Interruption())
         for planned in quickChecks(of: plans) where planned.isOfOfficialWeights {
@@ -131,7 +133,8 @@ extension EvaluationDriver {
         }
     }
 
-    /// What a run records: the results in the cache for its weights, device and precision, and the networks that have none.
+    /// Returns the check results that a run records: the cached ones for its weights, device and precision, and a blank entry
+    /// for each quick check that has not been run. Returns nil if there are none.
     func weightChecks(of plan: RunPlan, in store: Store) throws -> [WeightCheck]? {
         let checker = checker(SilentObserver(), Interruption())
         let planned = PlannedCheck.all(in: plan, requests[0]).filter { check in
@@ -157,7 +160,7 @@ extension EvaluationDriver {
         return results.isEmpty ? nil : results
     }
 
-    /// The choice that gives a check the plan's weights; nil if no answer is known for them.
+    /// Returns the choice of weights that makes a check load the plan's weights, or nil if no answer is known for them.
     private func weightChoice(for planned: PlannedCheck) -> WeightChoice? {
         // A damaged file in the cache is labelled custom, but was asked for as the official one.
         let isCustom = planned.weights.contains { $0.provenance == .custom }

@@ -4,9 +4,12 @@ import Running
 import Store
 import StoredWork
 
-// `--suite`, `--table` and `--row` select work. The experiment always has the whole plan.
+// Describes the experiment that a command belongs to. `--suite`, `--table` and `--row` only select work: the experiment always
+// covers the whole plan.
 extension EvaluationDriver {
-    /// - Parameter plans: of the selected test sets, with all their variants.
+    /// Returns the request that registers the experiment in the database.
+    ///
+    /// - Parameter plans: the plans of the selected test sets, with all their variants.
     func experiment(with plans: [RunPlan], in store: Store, _ observer: any RunObserver) throws
         -> ExperimentRequest
     {
@@ -34,7 +37,8 @@ extension EvaluationDriver {
         return experiment
     }
 
-    /// Results of any of these are current. Other metrics for one test set do not outdate those that have the plan's.
+    /// Returns the versions of an unselected test set whose results count as current: that with the metrics of the command
+    /// line, and that with the plan's metrics. So `--metrics` for one test set does not outdate the others.
     private func versions(of testSet: Plan.PlannedTestSet, _ observer: any RunObserver) -> [ExperimentRequest
         .Version]
     {

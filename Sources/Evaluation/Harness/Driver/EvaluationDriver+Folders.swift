@@ -8,6 +8,7 @@ import Samples
 import Store
 import StoredWork
 
+/// These checks keep the results of a command apart from its inputs.
 extension EvaluationDriver {
     /// Rejects a results folder whose reports would replace the user's files or land among the inputs.
     ///
@@ -49,7 +50,7 @@ extension EvaluationDriver {
         }
     }
 
-    /// A manifest may name files in the folder that its test set's report would get.
+    /// Rejects samples whose files are inside the report folder of their test set. A manifest can name such files.
     func checkFiles(of resolvedPlans: [ResolvedPlan]) throws {
         for resolved in resolvedPlans where self.plan.testSets.count > 1 {
             let report = reportFolder(of: resolved.plan).path.realFolder

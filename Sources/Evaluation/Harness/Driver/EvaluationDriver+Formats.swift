@@ -2,11 +2,14 @@ import Planning
 import Running
 import StoredWork
 
-// `--protocol common` needs the formats of all videos of a sample before it scores any. A custom model need not declare its own.
+// `--protocol common` needs the formats of all videos of a sample before it scores any. A custom model need not declare its
+// format, so the driver then generates the videos first and plans again.
 extension EvaluationDriver {
     /// Ends an attempt whose plans cannot be completed before some videos exist.
     struct AwaitedVideos: Error {}
 
+    /// Checks that the formats of all models are known.
+    ///
     /// - Throws: `AwaitedVideos`, or `RunnerError.option` if this command does not generate all videos by itself.
     func requireFormats(of resolvedPlans: [ResolvedPlan]) throws {
         let models = resolvedPlans.flatMap(\.awaitedModels).uniqued()

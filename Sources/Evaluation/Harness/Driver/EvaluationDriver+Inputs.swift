@@ -6,7 +6,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// A run cannot be repeated, because its inputs are no longer those that it had.
+/// The error for a run that cannot be reproduced because its inputs have changed.
 struct ChangedInputs: UserFacingError {
     var testSet: String
     var run: Int64
@@ -38,7 +38,7 @@ extension EvaluationDriver {
             to: today, selectsVariants: !configuration.onlyVariants.isEmpty)
         let changes = today.changes(since: recorded)
 
-        // Further samples leave the recorded scores as they are, and another version is what a user may want to test.
+        // Added samples do not change the recorded scores, and a user may want to test another version on purpose.
         guard changes.allSatisfy({ $0.isAddition || $0.kind == .version }) else {
             throw ChangedInputs(testSet: resolved.plan.testSetName, run: run, changes: changes)
         }

@@ -5,7 +5,7 @@ import Running
 import Store
 import StoredWork
 
-// A command without `--out` takes finished work from the other results folders in `runs/`.
+// A command without `--out` copies finished work from its neighbours, which are the other results folders in `runs/`.
 extension EvaluationDriver {
     /// Copies what the neighbours have finished, and says how much came from where.
     ///
@@ -54,7 +54,7 @@ extension EvaluationDriver {
         return lenders
     }
 
-    /// For a dry run: counts the videos that the neighbours would contribute as shared ones.
+    /// Adds the videos that the neighbours would contribute to `shared`, so that a dry run does not count them as work.
     ///
     /// - Returns: a note for each of these neighbours.
     func previewNeighbours(
@@ -71,7 +71,7 @@ extension EvaluationDriver {
 
         for path in neighbours
         where missing.lacksVideos && context.survey.mayHave(anyOf: missing.images, at: path) {
-            // The command itself names a neighbour that cannot be read.
+            // A dry run skips an unreadable neighbour silently. The real command reports it.
             guard let neighbour = try? Store(neighbourAt: path),
                 let offers = try? missing.offers(of: neighbour)
             else { continue }
@@ -83,7 +83,7 @@ extension EvaluationDriver {
         return notes
     }
 
-    /// `12 videos and 36 scores`
+    /// Returns a text such as `12 videos and 36 scores`.
     private static func amount(videos: Int, scores: Int) -> String {
         var parts: [String] = []
         if videos > 0 { parts.append(CountText.text(videos, "video")) }

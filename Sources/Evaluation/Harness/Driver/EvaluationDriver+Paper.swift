@@ -3,8 +3,9 @@ import Reports
 import Results
 import Store
 
+/// Supplies the results from which `PaperExport` makes the tables and figures of a paper.
 extension EvaluationDriver {
-    /// The results of a test set as the plan would give them in a fresh folder, for the files of a paper.
+    /// Returns the results of a test set as the plan would give them in a new folder, whatever else this folder has seen.
     package func plannedResults(of run: ExperimentResults.Run) throws -> ExcerptMaker.TestSet {
         // A report links its cells to the number of their run.
         var stored = try StoredRun(store: run.store, run: run.id, status: nil)

@@ -12,15 +12,16 @@ import Store
 import StoredWork
 import Tensor
 
+/// Resolves the plan of each test set and downloads the weights that the plans need.
 extension EvaluationDriver {
-    /// A plan as far as it can be made before anything is downloaded.
+    /// A plan that is resolved as far as possible before any weights are downloaded.
     struct Draft {
         var resolved: ResolvedPlan
         var downloads: NeededWeights
         var hasStandInGenerator: Bool
     }
 
-    /// Resolves all plans, with the weights that can be downloaded.
+    /// Resolves all plans and downloads their missing weights.
     ///
     /// Every plan is drafted first. So a wrong path is reported before a download of gigabytes, and the samples decide which
     /// weights are of use.
@@ -53,8 +54,8 @@ extension EvaluationDriver {
         }
     }
 
-    /// A metric is an error only if no test set can have it, so a command that selects some of them cannot tell. A recorded
-    /// experiment is repeated as it was.
+    /// Throws if no test set can compute a metric that the user has named. The check is skipped if the command selects only
+    /// some test sets, or repeats a recorded experiment.
     func checkNamedMetrics(in resolvedPlans: [ResolvedPlan]) throws {
         guard hasAllTestSets, context.originalStore == nil else { return }
         try resolvedPlans.requireNamedMetrics()
@@ -66,7 +67,7 @@ extension EvaluationDriver {
         return DownloadSettings.offlineVariable(in: ProcessInfo.processInfo.environment) == nil
     }
 
-    /// Says so if the weights will not fit on their disk, together with the results if those go there too.
+    /// Returns a warning if the weights will not fit on their disk. The results are counted too if they go to the same disk.
     package func diskWarning(for downloads: NeededWeights, resultBytes: Int) -> String? {
         guard mayDownload else { return nil }
         return DiskShortage.find(
@@ -75,7 +76,8 @@ extension EvaluationDriver {
             availableBytes: context.downloads?.availableBytes)?.warning
     }
 
-    /// Nobody should wait for gigabytes to learn that the work takes days, or does not fit into memory.
+    /// Announces the estimated cost of each plan, so that users learn before a long download that the work takes days or does
+    /// not fit into memory.
     private func announceBeforeDownload(_ drafts: [Draft], _ resolver: PlanResolver) throws -> [PlanEstimate]
     {
         let store =
@@ -94,6 +96,7 @@ extension EvaluationDriver {
         }
     }
 
+    /// Returns the plan as it will be after the download, for estimates. Random weights stand in for the missing ones.
     func asIfDownloaded(_ draft: Draft, _ request: RunConfiguration, _ resolver: PlanResolver) throws
         -> ResolvedPlan
     {
@@ -103,7 +106,8 @@ extension EvaluationDriver {
         return try self.plan.resolve(withStandIns(request), with: resolver)
     }
 
-    /// Without its encoder, every video would fail after it has been generated. Finished ones can still be scored.
+    /// Throws if videos are still to be generated and the H.264 encoder is missing. Each of them would otherwise fail after it
+    /// has been generated. Finished videos can be scored without the encoder.
     func checkEncoder(for resolved: ResolvedPlan) throws {
         guard resolved.makesVideos, case .h264 = resolved.encoding, !FFmpegLibrary.writesH264 else { return }
         let stored = try withStoreForReading { try $0?.videos(of: resolved.request(RunEnvironment())) ?? [] }
@@ -132,12 +136,13 @@ extension EvaluationDriver {
                 resolved: resolved, downloads: needed.used(by: resolved).asOptional,
                 hasStandInGenerator: false)
         } catch is CheckpointError where !needed.ofGenerators.isEmpty {
-            // Its weights identify a generator, so there is no plan without any.
+            // A generator is identified by its weights, so it cannot be planned without any.
             return try draftWithStandIn()
         }
     }
 
-    /// The configuration with random weights for the metrics whose own are still to be downloaded. They have the same cost.
+    /// Returns the configuration with random weights in place of those that are still to be downloaded. They take the same time
+    /// to run.
     private func withStandIns(_ configuration: RunConfiguration) throws -> RunConfiguration {
         var result = configuration
         let definition = try context.testSetRegistry.definition(configuration.task.testSet)

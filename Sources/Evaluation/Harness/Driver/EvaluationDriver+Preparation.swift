@@ -11,10 +11,11 @@ import StoredWork
 import Tensor
 import Workers
 
+/// The steps between resolving the plans and the first video: reuse of earlier work, estimates and warnings.
 extension EvaluationDriver {
-    /// Takes what other results have computed, and reports what will be skipped or fail and how long the work will take.
+    /// Copies features from other results folders, and reports what will be skipped or fail and how long the work will take.
     ///
-    /// - Parameter reuse: says which earlier videos are not used, and why.
+    /// - Parameter reuse: the notes that say which earlier videos are not used, and why.
     func prepare(_ queue: inout [QueuedRun], in store: Store, reuse: [Note], _ observer: any RunObserver)
         throws -> [PlanEstimate]
     {
@@ -88,7 +89,7 @@ extension EvaluationDriver {
         }
     }
 
-    /// The stores that can be opened. Each of the others is named, because its results have to be computed again.
+    /// Returns the databases that can be opened. It warns of each other one, because its results have to be computed again.
     func readable(_ stores: [String], _ observer: any RunObserver) -> [String] {
         stores.filter { path in
             do {
@@ -111,7 +112,7 @@ extension EvaluationDriver {
         }
     }
 
-    /// Says so if the results will not fit on the disk of their folder.
+    /// Returns a warning if the results will not fit on the disk of their folder.
     package func diskWarning(needed bytes: Int) -> String? {
         var folder = home.standardizedFileURL
         while folder.path != "/", !FileManager.default.fileExists(atPath: folder.path) {
@@ -125,7 +126,8 @@ extension EvaluationDriver {
             + "\(ByteText.text(free)) free; choose another folder with --out"
     }
 
-    /// Takes features of scored and real videos from the stores of other results beside this one, and returns their paths.
+    /// Copies the features of scored and reference videos from the databases in sibling folders, and returns the paths of those
+    /// that had any.
     private func takeFeatures(for resolved: ResolvedPlan, of request: RunConfiguration, into store: Store)
         throws
         -> [String]
@@ -159,7 +161,8 @@ extension EvaluationDriver {
         return lenders
     }
 
-    /// Paths of the stores of other results beside this one's. They are asked once, before a plan is begun.
+    /// Returns the paths of the databases in the siblings of this database's folder. The list is empty if the plan generates
+    /// videos or has already been begun.
     func storesAround(for resolved: ResolvedPlan, of request: RunConfiguration, _ store: Store?) throws
         -> [String]
     {
@@ -172,7 +175,7 @@ extension EvaluationDriver {
         return Store.paths(in: around.path).filter { $0 != storeFile.path }
     }
 
-    /// Says which videos are no longer those of the last run.
+    /// Reports the video files whose contents have changed since the last run.
     private func noteChanges(in store: Store, _ resolved: ResolvedPlan, _ observer: any RunObserver) throws {
         guard let last = try store.runsByRequest().first.map(store.run),
             try last.planHash != resolved.plan.hash
@@ -191,8 +194,8 @@ extension EvaluationDriver {
             ))
     }
 
-    /// Says how to see earlier results that the new report replaces without showing them. Every command has the same rule: the
-    /// previous results of this report had a sample or a model that it lacks.
+    /// Tells the user how to see the previous results of this report, if they had a sample or a model that the new report
+    /// lacks.
     func noteOthers(
         in store: Store, than report: StoredRun, _ observer: any RunObserver
     ) throws {

@@ -12,23 +12,23 @@ import Store
 import StoredWork
 import Tensor
 
-/// What `--dry-run` says of one plan.
+/// The information that `--dry-run` prints about one plan.
 package struct DryRunSummary: Sendable {
-    /// Where weights or a dataset are missing, stand-ins take their place.
+    /// The plan, with stand-ins for any weights or dataset that are missing.
     package var plan: RunPlan { resolved.plan }
     var resolved: ResolvedPlan
-    /// Includes the work of the missing weights, unless downloads are off.
+    /// The estimate includes the work that needs missing weights, unless downloads are off.
     package var estimate: PlanEstimate
-    /// Videos of this plan that an earlier plan of the same command generates.
+    /// The number of this plan's videos that an earlier plan of the same command generates.
     package var sharedVideos: Int
     package var downloads: NeededWeights
     /// Whether random weights stand in for a generator's official ones, which are missing.
     package var hasStandInGenerator: Bool
     /// Everything that would be skipped or fail.
     package var warnings: [String]
-    /// The plan's notices, and what the dry run has found itself.
+    /// The plan's notes, and those that the dry run adds.
     package var notes: [String]
-    /// Empty if nothing is generated, or the dataset is missing.
+    /// The first requests to the generators. It is empty if nothing is generated, or the dataset is missing.
     package var firstRequests: [RequestPreview]
     package var samples: [SampleRecord]
     /// The videos of the plan that the results folder has.
@@ -107,7 +107,7 @@ extension EvaluationDriver {
             }, inputs: inputs)
     }
 
-    /// Finds what generating would find when it loads the networks, on the CPU.
+    /// Loads the networks of the generators on the CPU, and returns the warnings that a real run would get from loading them.
     private func checkNetworks(of resolved: ResolvedPlan) throws -> [String] {
         try Compute.$current.withValue(Compute(threads: compute.threads)) {
             try resolved.sources.uniqued(by: \.model).flatMap { try $0.abilities?.checkNetworks?() ?? [] }

@@ -5,21 +5,21 @@ import StoredWork
 
 /// A plan of the command that waits for its turn.
 struct QueuedRun {
-    /// With the variants that the command has selected.
+    /// The plan with only the variants that the command has selected.
     let selected: ResolvedPlan
-    /// With all its variants.
+    /// The plan with all its variants.
     let whole: ResolvedPlan
     var assignment: RunAssignment
 }
 
-/// The plan that is run, and what the command has decided about it.
+/// The plan that a `Runner` is about to run, with its role in the experiment.
 struct AssignedRun {
     let resolved: ResolvedPlan
     let assignment: RunAssignment
 }
 
 extension EvaluationDriver {
-    /// Gives each plan its place in the command's experiment.
+    /// Makes the queue of runs, and gives each its role in the command's experiment.
     ///
     /// - Parameters:
     ///   - resolvedPlans: is emptied, so that the queue alone keeps their generators and networks in memory.
@@ -49,8 +49,8 @@ extension EvaluationDriver {
             configuration.selecting(variants: []), with: context.resolver(.everything))
     }
 
-    /// Test sets may share a generator and call it differently. Whichever of them generates a video, it gets the same path: that of
-    /// the generator's first name.
+    /// Returns the name of each generator's video folder, by the generator's hash. Test sets may share a generator under
+    /// different names. The first name is used, so a video gets the same path whichever test set generates it.
     private static func folderNames(for plans: [RunPlan]) throws -> [String: String] {
         let names = try plans.flatMap { plan in
             try plan.variants.map { (try $0.generatorHash(arithmetic: plan.arithmetic), $0.id) }
@@ -86,7 +86,7 @@ extension EvaluationDriver {
     {
         let selected = entry.selected.plan
         let variants = entry.whole.plan.variants
-        // Where a run stops depends on all its variants, so a selection of them is a run of its own.
+        // Early stopping depends on all variants of a run, so a selection of them is a separate run.
         guard selected.variants.count < variants.count, selected.hashed.stopping == nil else { return nil }
 
         let selectedIDs = Set(selected.variants.map(\.id))

@@ -11,19 +11,20 @@ import Store
 import StoredWork
 import Tensor
 
-/// The one path from a plan to its reports, for `sweep`, `ablate`, `score`, `merge` and the library.
+/// Runs a plan and writes its reports. `sweep`, `ablate`, `score`, `merge` and the library all go through this type.
 ///
 /// All test sets are resolved, their weights downloaded and their problems reported before the first video. Then each is generated,
 /// scored and reported in turn, in one store.
 package struct EvaluationDriver: Sendable {
 
+    /// The outcomes and reports of one command.
     package struct Results: Sendable {
-        /// One for each request that was begun. Only the last can be interrupted.
+        /// The outcome of each request that was begun. Only the last can be interrupted.
         package var outcomes: [RunOutcome] = []
-        /// One for each request that has ended; none for a shard.
+        /// The report of each request that has ended. A shard has no reports.
         package var reports: [EvaluationReport] = []
-        /// What the report of each test set of a sweep shows, by the test set's name. That includes test sets and variants that
-        /// the command did not work on.
+        /// The report of each test set of a sweep, by the test set's name. It includes test sets and variants that the command
+        /// did not work on.
         package var reportsByTestSet: [String: Report] = [:]
         /// All test sets of the results folder; nil for a shard, and after an interruption.
         package var experiment: ExperimentResults?
@@ -36,17 +37,19 @@ package struct EvaluationDriver: Sendable {
     package var context: EvaluationContext
     package private(set) var plan: Plan
     let filter: PlanFilter
-    /// Those of the test sets that the command works on. They share one device and arithmetic.
+    /// The configurations of the test sets that the command works on. They share one device and arithmetic.
     package private(set) var requests: [RunConfiguration]
     package var part = RunPart.whole
-    /// nil for the plain store of the context.
+    /// Opens and closes the database. If it is nil, the database at the context's path is simply opened.
     package var storage: (any ResultStorage)?
-    /// Set once the command has tried to generate the videos that `--protocol common` waits for.
+    /// The outcomes of generating the videos that `--protocol common` waits for. It is nil until the command has tried that.
     var generatedFirst: [RunOutcome]?
 
-    /// Is told each plan with its time before anything else, and again after a download.
+    /// The driver calls this with each plan and its estimate before any work, and again after a download.
     package var announce: (@Sendable (RunPlan, PlanEstimate, _ awaitsDownload: Bool) -> Void)?
 
+    /// Makes a driver for the part of `plan` that `filter` selects.
+    ///
     /// - Throws: `RunnerError.unknown` for a test set that the plan lacks.
     package init(_ plan: Plan, only filter: PlanFilter = PlanFilter(), context: EvaluationContext) throws {
         self.plan = plan
@@ -63,17 +66,18 @@ package struct EvaluationDriver: Sendable {
         requests = try plan.configurations(filter)
     }
 
-    /// With the test sets that the command does not work on.
+    /// The configurations of all test sets of the plan, including those that the command does not work on.
     var allRequests: [RunConfiguration] { plan.testSets.map { plan.configuration(of: $0, filter) } }
 
     var hasAllTestSets: Bool { requests.count == plan.testSets.count }
 
     var compute: Compute { requests[0].compute }
 
-    /// Beside generating, reading a file twice costs nothing, whereas keeping every input image would fill the memory.
+    /// Whether the command generates no videos. Only then are files kept in memory after hashing: next to generating, reading a
+    /// file twice costs nothing, whereas keeping every input image would fill the memory.
     var onlyScores: Bool { !requests.contains(where: \.task.isGenerating) }
 
-    /// A GPU in exclusive mode admits one process, and that has to be the worker.
+    /// Whether this process must not use the GPU. A GPU in exclusive mode admits one process, and that has to be the worker.
     var leavesDeviceToWorkers: Bool {
         if case .coordinator = context.role { compute.device != .cpu } else { false }
     }
@@ -86,7 +90,7 @@ package struct EvaluationDriver: Sendable {
         try run(observer: observer, interruption: interruption) { $0 }
     }
 
-    /// The same with a last step, which `conclude` takes before another experiment can start in the folder.
+    /// Runs the plan, and calls `conclude` with the results before another experiment can start in the folder.
     package func run<Conclusion>(
         observer: any RunObserver, interruption: Interruption, conclude: (Results) throws -> Conclusion
     ) throws -> Conclusion {
@@ -185,12 +189,13 @@ package struct EvaluationDriver: Sendable {
         }
     }
 
-    /// The whole plan is recorded, also with the test sets that the command does not select.
+    /// Throws if the plan contains a secret. Unselected test sets are checked too, because the whole plan is recorded.
     func rejectSecrets() throws {
         for request in allRequests { try request.rejectSecrets() }
     }
 
-    /// Checks the names that only all test sets together can know.
+    /// Checks the names of models and the entries for a paper. Each needs to exist in only one test set, so the check needs all
+    /// of them.
     func checkNames(in resolvedPlans: [ResolvedPlan], knowsSamples: Bool) throws {
         guard hasAllTestSets, requests.allSatisfy(\.onlyVariants.isEmpty) else { return }
         let known = resolvedPlans.flatMap(\.plan.variants).flatMap(\.optionNames).uniqued()
@@ -198,7 +203,7 @@ package struct EvaluationDriver: Sendable {
             throw RunnerError.unknownName(kind: "model", unknown, known)
         }
 
-        // A trial may lack what the paper shows.
+        // A sweep with a filter or changed options is a trial, and may lack what the paper shows.
         guard filter.isWhole, plan.changingOptions.isEmpty else { return }
         try plan.paper?.check(
             NameCatalog(resolvedPlans.map { .init($0.plan, $0.samples, knowsSamples: knowsSamples) }),
@@ -240,19 +245,21 @@ package struct EvaluationDriver: Sendable {
         try storage?.take(work, into: store, observer: observer)
         for path in try takeFromNeighbours(work, into: store, observer, interruption)
         where compute.device != .cpu {
-            // Scores that come from a device bring its checks along.
+            // Scores from a GPU are copied together with the comparisons of that GPU with the CPU.
             guard let lender = try? Store(neighbourAt: path) else { continue }
             for index in queue.indices {
                 queue[index].assignment.borrowedChecks += try queue[index].selected.deviceChecks(in: lender)
             }
         }
         guard part.isShard, queue.count > 1 else { return }
-        // So the backup of a shard tells of all its test sets, also if it is stopped during the first.
+        // Registering now lets the backup of a shard list all its test sets, even if the shard is stopped during the first.
         for entry in queue {
             _ = try entry.selected.register(in: store, RunEnvironment(), as: entry.assignment.role)
         }
     }
 
+    /// Runs the queued plans in turn and writes their reports.
+    ///
     /// - Parameter queue: each plan is removed when its turn comes, because it keeps its generator and networks in memory.
     private func evaluate(
         _ queue: inout [QueuedRun], in store: Store, _ observer: any RunObserver,
@@ -370,14 +377,15 @@ package struct EvaluationDriver: Sendable {
             isWritten: context.writesReports)
     }
 
-    /// The coordinator has downloaded the weights, opened the store and reported the plan's problems.
+    /// Does the work of a worker process. The coordinator has already downloaded the weights, opened the database and reported
+    /// the plan's problems.
     private func work(
         on shard: Shard, ofPlan index: Int, _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {
         try context.withSettings(compute.checked(), isScoring: onlyScores) {
             let resolver = context.resolver(.everything)
             guard index != Self.planOfChecks else {
-                // The first GPU stands for all.
+                // Only the first GPU is checked.
                 guard shard.position == 1 else { return Results() }
                 let plans = try requests.map { try self.plan.resolve($0, with: resolver).plan }
                 try runChecks(of: plans, observer, interruption)
@@ -399,7 +407,8 @@ package struct EvaluationDriver: Sendable {
             let assigned = try assignedPlan(for: entry, request, in: store)
             let resolved = assigned.resolved
             let part = division.add(resolved.plan, samples: resolved.samples).applied(to: part)
-            // With a stopping rule, every worker needs the scores of all; they share each test's videos through claims.
+            // With a stopping rule, each worker needs the scores of all videos. The workers then divide the videos by claiming
+            // them.
             let workerPart: RunPart =
                 resolved.plan.hashed.stopping == nil ? .shard(part.divided(into: shard)) : .whole
             let runner = try runner(for: assigned, in: store, part: workerPart, observer, interruption)

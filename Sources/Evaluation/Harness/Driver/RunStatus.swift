@@ -6,16 +6,16 @@ import Statistics
 import Store
 import StoredWork
 
-/// A run as it is at this moment, seen from another process.
+/// A snapshot of a run's progress and results, read from its database by another process.
 package struct RunStatus: Sendable {
-    /// Videos that have passed one stage of the work.
+    /// The progress of one stage of the work, counted in videos.
     package struct Stage: Sendable, Equatable {
         package var name: String
         package var done: Int
-        /// Those of `done` that have no video.
+        /// The number of videos that could not be made. They are included in `done`.
         package var failed: Int
         package var total: Int
-        /// From the mean time of a video and one worker; nil where none has been timed yet.
+        /// The remaining time for one worker, from the mean time of a video. It is nil if no video has been timed yet.
         package var secondsLeft: Double?
     }
 
@@ -30,13 +30,15 @@ package struct RunStatus: Sendable {
     package let record: RunRecord
     package let stages: [Stage]
     package let newest: [Video]
-    /// All numbers so far.
+    /// The report of the results so far.
     package let report: Report
     package let gallery: Gallery
 
     /// Number of videos in `newest`.
     private static let shown = 8
 
+    /// Reads the current state of a run.
+    ///
     /// - Parameters:
     ///   - withPeople: whether the report evaluates the answers of a study, which takes a while.
     ///   - address: where a page finds a video, by its id and path.
@@ -78,7 +80,7 @@ package struct RunStatus: Sendable {
                 ])
 
         func path(_ video: RunVideo) -> String { store.absolute(video.file?.path ?? "") }
-        // Generated files tell their own age; others come in the order in which they were scored.
+        // Generated videos are ordered by the dates of their files, and others by the order in which they were scored.
         let candidates =
             made.isEmpty
             ? scored.filter { $0.file != nil }.reversed() : Self.newest(made.filter { $0.file != nil }, path)

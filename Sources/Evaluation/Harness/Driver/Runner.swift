@@ -14,18 +14,18 @@ import StoredWork
 import Tensor
 import Workers
 
-/// Runs a plan: makes the videos that the store lacks, scores them soon after, and evaluates the metrics of sets.
+/// Runs the plan of one test set: generates the missing videos, scores each soon after, and computes the distribution metrics.
 ///
-/// A video is claimed, worked on and committed; several processes may run the same plan on the same store and
-/// share the work. A video that fails is recorded and the run goes on; the store, the disk and the weights
-/// failing ends it.
+/// Each video is claimed, processed and committed, so several processes can share the work of one plan in one database. A
+/// failed video is recorded and the run goes on. A failure of the database, the disk or the weights ends the run.
 package final class Runner {
     private let recorded: RecordedRun
     private let share: SharedWork
     private let intake: VideoIntake
     private let pipeline: GenerationPipeline
     private let scorer: VideoScorer
-    /// Has other processes generate and score the videos, calling its argument while they do; nil where this one does.
+    /// Makes other processes generate and score the videos, and calls `poll` while they work. It is nil if this process does
+    /// the work.
     var delegate: ((_ poll: () throws -> Void) throws -> Void)?
     /// Whether this process records how the run has ended. The workers of a coordinator leave that to it.
     var recordsEnd = true
@@ -34,9 +34,9 @@ package final class Runner {
     private let references: ReferenceReader
     private let cache: URL
     private var hasTriedReferences = false
-    /// Registers the plan again.
+    /// Makes another runner with the same arguments, which registers the plan again.
     private let makeSuccessor: () throws -> Runner
-    /// Has the new run, if a deleted video of a finished one was generated again with other bytes.
+    /// The runner of a new run. One is needed if a deleted video of a finished run was generated again with different contents.
     private var successor: Runner?
 
     /// Records the plan in the store.
@@ -131,7 +131,7 @@ package final class Runner {
         return outcome
     }
 
-    /// Ids of the finished ones. Real clips are written like them, but nobody counts them as generated.
+    /// Returns the ids of the finished generated videos. Reference videos that are written like them do not count.
     private func videosOfGenerators() throws -> Set<Int64> {
         let resolved = recorded.resolved
         guard resolved.makesVideos else { return [] }
@@ -166,7 +166,7 @@ package final class Runner {
         return outcome
     }
 
-    /// Ends the processes of custom models and metrics.
+    /// Ends the processes of custom models and metrics, except those that the plan `resolved` needs next.
     private func endPrograms(except resolved: ResolvedPlan?) {
         let keepsWorkers = resolved.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
         if !keepsWorkers { recorded.resolved.customModels.first?.rest() }
@@ -181,7 +181,7 @@ package final class Runner {
         var isComplete = outcome.isComplete && !recorded.part.isShard
 
         if recorded.assignment.selectedVariants != nil {
-            // What the other variants lack has not failed, and is still to be done.
+            // Missing work of unselected variants is no failure: it is still to be done.
             let whole = try recorded.outcome(after: share.done, ofAllVariants: true)
             let ofFailedVideos = whole.failedVideos * recorded.resolved.metrics.count
             let attempted = whole.finishedScores + whole.failedScores + whole.skippedScores + ofFailedVideos
@@ -191,7 +191,7 @@ package final class Runner {
         return isComplete ? .finished : .partial
     }
 
-    /// Videos, their scores, then the values of sets.
+    /// Generates the missing videos, scores them, and then computes the distribution metrics.
     private func complete() throws {
         if recorded.part != .joined {
             intake.files.removeAbandoned()
@@ -241,7 +241,8 @@ package final class Runner {
         }
     }
 
-    /// Does the videos of one test after the other, then takes those that were not needed out of the run.
+    /// Generates and scores the videos for one statistical test after another until the rule stops. It then removes the videos
+    /// that were not needed from the run.
     private func workUntilDecided(by rule: StoppingRule) throws {
         var progress = StoppingProgress(rule, of: recorded.resolved.plan)
         while progress.advance() {
@@ -256,7 +257,7 @@ package final class Runner {
         try recorded.store.remove(recorded.videos().filter { !progress.includes($0) }, from: recorded.id)
     }
 
-    /// Generates the missing ones of some videos and scores them.
+    /// Generates the wanted videos that are missing, and scores all wanted videos.
     private func work(on isWanted: (RunVideo) -> Bool) throws {
         _ = try intake.discardMisreadVideos()
         try completeVideos(isWanted)

@@ -7,8 +7,9 @@ import Workers
 
 /// Compares the custom models of shards by the files that they have read.
 ///
-/// A key is chosen before anything is read, so shards can have different keys for the same model. Such a shard is merged
-/// from a copy of its database that has the plan's keys. The copies last as long as this object.
+/// The key that identifies a model's code is chosen before the model reads any file, so shards can have different keys for the
+/// same model. Such a shard is merged from a copy of its database that has the plan's keys. The copies last as long as this
+/// object.
 package final class ShardPrograms {
     private let plans: [RunPlan]
     private let programs: ExternalPrograms
@@ -25,11 +26,12 @@ package final class ShardPrograms {
         var record: ProgramRecord
     }
 
+    /// A run of a shard, with its keys replaced by the plan's.
     private struct Run {
         var id: Int64
         var plan: RunPlan
         var variants: [Variant] = []
-        /// The new records of these, by their former keys.
+        /// The new program records of `variants`, by their former keys.
         var records: [String: ProgramRecord] = [:]
         var pairs: [Pair] = []
     }
@@ -62,7 +64,8 @@ package final class ShardPrograms {
         return copy.path
     }
 
-    /// nil if the shard has the plan's keys, or no run of this plan.
+    /// Returns the shard's run of `plan` with the plan's keys. Returns nil if the shard already has those keys, or has no such
+    /// run.
     private func runToRekey(for plan: RunPlan, in store: Store, folder: String) throws -> Run? {
         let hash = try plan.hash
         var changedFiles: [String]?

@@ -5,7 +5,7 @@ import StoredWork
 
 /// Names the metrics that earlier commands have computed for all videos of a run, and that its report does not show.
 struct StoredMetricsHint {
-    /// A stored score is found again only with the same values of these.
+    /// A stored score is reused only if these options have the same values.
     private static let inputOptions = [
         "--prompts", "--images", "--reference", "--weights", "--fps", "--crop", "--conditioning-frames",
         "--precision", "--metric-precision", "--device",
@@ -33,7 +33,7 @@ struct StoredMetricsHint {
         }
     }
 
-    /// nil if there are none.
+    /// The hint for the user. It is nil if no further metrics are stored.
     var note: Note? {
         guard !stored.isEmpty else { return nil }
         let names = (shown + stored).map { $0.program ?? $0.id }.joined(separator: ",")
@@ -46,6 +46,7 @@ struct StoredMetricsHint {
 }
 
 extension MetricInfo {
-    /// False for the scores of a table, and for a column that its own command did not ask for.
+    /// Whether `--metrics` can request this metric. It cannot request imported scores, or a column that was carried over from
+    /// an earlier run.
     fileprivate var canBeNamed: Bool { carriedFrom == nil && (program != nil || !isExternal) }
 }

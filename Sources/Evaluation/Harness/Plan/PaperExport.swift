@@ -27,7 +27,9 @@ package struct PaperExport: Sendable {
         RelativePath.text(to: folder, from: FileManager.default.currentDirectoryPath)
     }
 
-    /// - Throws: `RunnerError.plan` with every name that the plans do not have.
+    /// Checks that the plans have every name that the items use.
+    ///
+    /// - Throws: `RunnerError.plan`, which lists the unknown names.
     func check(_ catalog: NameCatalog, withPublished: Bool) throws {
         let problems = items.compactMap { item -> PlanFileProblem? in
             do {
@@ -49,8 +51,8 @@ package struct PaperExport: Sendable {
     /// Writes the files if all test sets are finished and current.
     ///
     /// - Parameters:
-    ///   - name: of the plan.
-    ///   - options: those that changed its results.
+    ///   - name: the name of the plan.
+    ///   - options: the command-line options that changed its results.
     /// - Returns: false if an entry could not be made. Its earlier files stay.
     package func refresh(
         from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
@@ -107,7 +109,7 @@ package struct PaperExport: Sendable {
         return failed.isEmpty && written.blocked.isEmpty
     }
 
-    /// What `report --out NAME.md` writes.
+    /// Returns the summary page, as `report --out NAME.md` writes it.
     private func firstPage(
         named name: String, of testSets: [ExcerptMaker.TestSet], in experiment: ExperimentResults
     ) throws -> [ExcerptFiles] {
@@ -129,7 +131,8 @@ package struct PaperExport: Sendable {
         return isFromPython ? "\(path.parentFolder)/\(name)" : path
     }
 
-    /// A sweep with options is a trial. It replaces only the files of the same trial, or of one with fewer videos.
+    /// Returns the reason why the existing files must stay, or nil if they may be replaced. A sweep with options is a trial,
+    /// and replaces only the files of the same trial or of one with fewer videos.
     private func reasonToKeepFiles(from origin: ReportFolder.Origin) -> String? {
         guard let videos = origin.videos else { return nil }
         let origins = ReportFolder(url, origin: origin).origins(

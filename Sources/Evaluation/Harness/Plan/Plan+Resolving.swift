@@ -3,6 +3,7 @@ import Generators
 import Planning
 import Reports
 
+/// Resolves the test sets of a plan, and checks that their models can be compared.
 extension Plan {
     /// Resolves one of its configurations, with the checks that only a whole plan allows.
     package func resolve(_ configuration: RunConfiguration, with resolver: PlanResolver) throws
@@ -22,8 +23,8 @@ extension Plan {
         return resolved
     }
 
-    /// Videos of one table are compared, so all of them have to have one size, length and rate where the plan fixes
-    /// these. The variants of one model may differ in them if they are factors.
+    /// Checks that all models generate videos of the same size and length, and that these and the frame rate fit the protocol
+    /// if the plan names one. The variants of a single model may differ, because size and length can be factors of a sweep.
     private func checkProtocol(of resolved: ResolvedPlan, _ testSet: PlannedTestSet) throws {
         func refuse(_ text: String) -> RunnerError {
             problem("contradictory protocols: " + text, at: comparisonLine)

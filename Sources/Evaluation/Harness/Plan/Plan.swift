@@ -7,23 +7,24 @@ import Tensor
 ///
 /// A plan file and the options of `sweep`, `ablate` and `score` only fill it, and `EvaluationDriver` runs it.
 package struct Plan: Sendable {
+    /// The kind of input from which the plan was made.
     package enum Origin: Sendable {
         case file
         /// The user has named only a test set, so there is no file whose lines a message could name.
         case testSet
-        /// The options of `score`, or the configuration of a program. `run` has everything.
+        /// The plan comes from the options of `score`, or from a program's configuration. `run` has all its settings.
         case configuration
     }
 
     /// A test set with its own run and report.
     package struct PlannedTestSet: Sendable {
-        /// Unique in the plan.
+        /// The name of this entry, which is unique in the plan.
         package var name: String
         package var id: String
         package var line: Int
         /// The data set, sample list or files.
         package var data: String?
-        /// Of the options that each test set may have, such as `limit`.
+        /// The values of the options that can be set for each test set, such as `limit`.
         package var values = PlanValues()
         /// Files of imported models.
         package var importedModels: [String] = []
@@ -34,7 +35,7 @@ package struct Plan: Sendable {
         /// Its own metrics and ablations; nil for the plan's.
         package var metrics: [String]?
         package var ablations: AblationRows?
-        /// Over the plan's.
+        /// The settings of this test set, which override the plan's.
         package var settings: [GivenSetting] = []
         /// Whether its samples are those of the plan's folders of videos.
         package var scoresFolders = false
@@ -54,13 +55,13 @@ package struct Plan: Sendable {
     /// Name of the results folder.
     package var name: String
     package var testSets: [PlannedTestSet]
-    /// What holds for all test sets.
+    /// The options that apply to all test sets.
     package var run: RunConfiguration
-    /// nil for the device's default.
+    /// The precision, or nil for the device's default.
     package var precision: Precision?
     /// Whether reports include published tables.
     package var withPublished = false
-    /// Where `protocol`, or else `models`, stands.
+    /// The line of `protocol` in the plan file, or else that of `models`, for error messages.
     package var comparisonLine = PlanFileProblem.commandLine
     /// The devices that share the work. `run.compute` has the one that this process uses.
     package var devices = DeviceList.cpu
@@ -68,12 +69,12 @@ package struct Plan: Sendable {
     package var paper: PaperExport?
     /// The command that runs all test sets.
     package var command: RecordedCommand?
-    /// As YAML, with the changes of the command line.
+    /// The plan as YAML, with the changes from the command line.
     package var text: String?
     /// The options that can make the results differ from those of the plan as it is written.
     package var changingOptions: [RecordedCommand.Option] = []
 
-    /// Stands for the name of each test set in paths.
+    /// The placeholder in paths that is replaced by the name of each test set.
     package static let testSetField = "{suite}"
 
     package init(
@@ -101,6 +102,8 @@ extension Plan {
         return compute
     }
 
+    /// Returns the test sets that the filter selects.
+    ///
     /// - Throws: `RunnerError.unknown` with the nearest names.
     package func testSets(in part: PlanFilter) throws -> [PlannedTestSet] {
         let selected = testSets.filter(\.isSelected)
@@ -142,7 +145,7 @@ extension Plan {
         run.settings += testSet.settings
         run.reportFolder = testSet.name
         run.testSetCount = testSets.count(where: \.isSelected)
-        // A run has one test set, and its command makes that one.
+        // The command that a run records selects only that run's test set.
         let isPlain = origin == .testSet || run.testSetCount == 1 && testSet.name == testSet.id
         run.request?.options += part.options(testSet: isPlain ? nil : testSet.name)
         return run

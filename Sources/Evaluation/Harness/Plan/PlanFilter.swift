@@ -15,9 +15,9 @@ public struct PlanFilter: Sendable, Hashable {
 
     package var isWhole: Bool { self == PlanFilter() }
 
-    /// The options that ask for this of one test set.
+    /// Returns the command-line options that apply this filter to one test set.
     ///
-    /// - Parameter testSet: nil for the only one.
+    /// - Parameter testSet: the name of the test set, or nil if the plan has only one.
     package func options(testSet: String?) -> [RecordedCommand.Option] {
         .init("--suite", each: [testSet]) + .init("--row", each: variants) + metricOptions
     }
