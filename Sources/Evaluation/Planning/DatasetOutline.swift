@@ -9,10 +9,10 @@ import Media
 package struct DatasetOutline: TestSet {
     package let definition: TestSetDefinition
     package let samples: [Sample]
-    /// Where the dataset was looked for; nil if no place was given.
+    /// The path at which the dataset was expected, or nil if none was given.
     private let path: String?
 
-    /// nil unless the task needs a dataset that is missing and whose size is known.
+    /// Returns nil unless the task needs a dataset that is missing and whose size is known.
     package init?(insteadOf task: RunConfiguration.Task, testSetRegistry: TestSetRegistry) throws {
         guard case .generate(let id, let path) = task, testSetRegistry.ids.contains(id),
             path.flatMap(PathKind.init(at:)) == nil
@@ -26,7 +26,7 @@ package struct DatasetOutline: TestSet {
         samples = Self.samples(count, of: definition)
     }
 
-    /// Categories keep their share of the release, or get equal shares where it states none.
+    /// Makes `count` placeholder samples. Categories get their proportions in the release, or equal ones if it states none.
     private static func samples(_ count: Int, of definition: TestSetDefinition) -> [Sample] {
         let stated = definition.categories.map { $0.clips ?? 0 }
         let sizes = stated.reduce(0, +) >= count ? stated : stated.map { _ in count }

@@ -7,7 +7,8 @@ import Synchronization
 import Workers
 import Yams
 
-/// The user's programs that make or judge videos, each asked once what it is: a plan is resolved more than once.
+/// A cache of the user's scripts for custom models and metrics. A plan is resolved several times, but each script is asked for
+/// its description only once.
 public final class ExternalPrograms: Sendable {
     private struct GeneratorKey: Hashable {
         var program: WorkerProgram
@@ -21,7 +22,7 @@ public final class ExternalPrograms: Sendable {
 
     private let pool = WorkerPool()
     private let generators = Mutex<[GeneratorKey: ExternalGenerator]>([:])
-    /// One for each model that a process can load. Further variants of it have the same description.
+    /// One generator for each model that a script can load. Further variants of that model reuse its description.
     private let described = Mutex<[ExternalGenerator]>([])
     private let customMetrics = Mutex<[CustomMetricKey: CustomMetric]>([:])
 
@@ -29,7 +30,7 @@ public final class ExternalPrograms: Sendable {
 
     public init() {}
 
-    /// Read once, and only by commands that have a custom model or metric.
+    /// Returns the records of the code that made the stored results. They are read once, and only if a command uses a script.
     private func history(of host: any PlanningHost) throws -> ProgramHistory {
         try history.withLock { history in
             let known = try history ?? host.programHistory()
@@ -38,6 +39,8 @@ public final class ExternalPrograms: Sendable {
         }
     }
 
+    /// Returns the generator for a script, from the cache if possible.
+    ///
     /// - Throws: `WorkerError`.
     func generator(
         _ program: WorkerProgram, _ processes: ExternalGenerator.Processes, _ host: any PlanningHost,
@@ -59,15 +62,15 @@ public final class ExternalPrograms: Sendable {
         return generator
     }
 
-    /// - Parameter key: `ProgramRecord.key`
+    /// Returns the code of the cached scripts whose `ProgramRecord.key` is `key`.
     package func codes(withKey key: String) -> [ProgramCode] {
         let codes =
             generators.withLock { $0.values.map(\.code) } + customMetrics.withLock { $0.values.map(\.code) }
         return codes.filter { $0.key == key }
     }
 
-    /// The judge that a name means on the command line: a program, an adapter's name, or a YAML file with `program` and its
-    /// options. nil for anything else.
+    /// Returns the custom metric that a name on the command line stands for: a script, an adapter's name, or a YAML file with
+    /// `program` and its options. Returns nil for any other name.
     ///
     /// - Throws: `TestSetError` for a file that is no such YAML, `WorkerError`.
     func customMetric(_ name: String, timeLimit: Double, _ host: any PlanningHost) throws -> CustomMetric? {

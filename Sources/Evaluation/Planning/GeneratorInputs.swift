@@ -3,7 +3,7 @@ import Generators
 import Hashing
 import Media
 
-/// What the generators of a plan will be given, and what is wrong with it.
+/// Checks the prompts and input images that the generators of a plan will get, and previews their first requests.
 package struct GeneratorInputs {
     private let resolved: ResolvedPlan
     /// Reads input images; nil where no store may record a crash.
@@ -24,7 +24,7 @@ package struct GeneratorInputs {
         }
     }
 
-    /// The first videos of the first generator.
+    /// The requests for the first three samples to the first generator.
     package var firstRequests: [RequestPreview] {
         let models = generating.filter { $0.variant.isControl != true }
         guard let source = models.first ?? generating.first, let seed = resolved.plan.seeds.first else {
@@ -65,7 +65,7 @@ package struct GeneratorInputs {
         try decoder?.firstFrame(of: sample, in: resolved.testSet) ?? resolved.testSet.firstFrame(of: sample)
     }
 
-    /// Images that cannot be read, or that lose much when they are resized.
+    /// The warnings about images that cannot be read, or that lose much when they are resized.
     private var imageWarnings: [String] {
         // Rendered images have one size, and are not cached.
         let isRendered = resolved.testSet.definition.source == .procedural
@@ -103,10 +103,10 @@ package struct GeneratorInputs {
     }
 }
 
-/// What a generator will get for one video.
+/// The inputs that a generator will get for one video.
 package struct RequestPreview: Sendable, Encodable {
     package var sample: String
-    /// Its file, or words for where it comes from.
+    /// The path of the input image, or a description such as `rendered`.
     package var image: String
     package var prompt: String
     package var negativePrompt: String

@@ -3,11 +3,11 @@ import Foundation
 import Hashing
 import Media
 
-/// The image that videos of a sample are made from. Reading it may take decoding a whole video, so that is done once at most,
-/// and not again by a later run. Of an image that cannot be read nothing is known; its sample fails later, with the reason.
+/// The size and hash of the image that a sample's videos are generated from. Reading it may require decoding a whole video, so
+/// the result is cached, also for later runs. `pixels` is nil for an unreadable image; its sample fails later, with the reason.
 final class InputImage {
     struct Pixels: Codable {
-        /// Nil for an image that is a file, which has a hash already.
+        /// The hash of the pixels. It is nil for an image file, which has its own hash.
         let hash: String?
         let width: Int
         let height: Int
@@ -37,8 +37,8 @@ final class InputImage {
 }
 
 extension SampleRecord {
-    /// Looks up what a sample stands for: the hashes of its files, or of the pixels of an image that is rendered
-    /// or cut out of a video. If a file cannot be read, the sample fails later, with the reason.
+    /// Makes the record of a sample with the hashes of its files, or of the pixels of an image that is rendered or taken from a
+    /// video. If a file cannot be read, the sample fails later, with the reason.
     ///
     /// - Parameters:
     ///   - fromImage: whether videos are made from the sample's input image.

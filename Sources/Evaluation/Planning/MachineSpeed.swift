@@ -3,21 +3,22 @@ import Media
 import Synchronization
 import Tensor
 
-/// Finds out how fast this machine is now, by trying small pieces of work.
+/// Measures the current speed of this machine with small trial computations, for time estimates.
 package final class MachineSpeed {
-    /// Operations a second of every round so far, and what all rounds took.
+    /// The operations per second of each trial round so far, and the total time of the rounds.
     private var trials: [Compute: (rates: [Double], seconds: Double)] = [:]
 
     package init() {}
-    /// A device's trial builds sessions, so all test sets of a command share it. Threads and CPU kernels play no part in it.
+    /// The measured rates of devices. A trial has to build sessions, so all test sets of a command share it. Threads and CPU
+    /// kernels do not affect it.
     private static let deviceRates = Mutex<[Device: [Precision: Double]]>([:])
 
-    /// Less work takes a fraction of a second, not much longer than a trial would. It is estimated from a typical core.
+    /// Work below this number of operations takes little longer than a trial would, so it is estimated with `typicalRate`.
     private static let fewestOperations = 2e10
     private static let typicalRate = 5e10
 
-    /// Seconds that networks take for so many operations. The more there are, the longer the processor is tried: for a fiftieth
-    /// of that time, and half a second at most.
+    /// Returns the seconds that networks take for this many operations. The CPU is tried for a fiftieth of that time, and half
+    /// a second at most.
     ///
     /// - Throws: `AcceleratorError` of a device that does not answer.
     package func seconds(for operations: Double, _ compute: Compute) throws -> Double {
@@ -51,7 +52,7 @@ package final class MachineSpeed {
         }
     }
 
-    /// The rate of a device: of products large enough that the way there and back does not count.
+    /// Measures a device's operations per second, with matrix products so large that the time of transfers is negligible.
     private static func measureDevice() throws -> Double {
         var width = 512
         while true {
@@ -70,7 +71,10 @@ package final class MachineSpeed {
         }
     }
 
-    /// Of videos of so many frames, from the first frames of a file that is decoded so many times at once. Throws: `MediaError`.
+    /// Returns the decoding time per pixel for videos of `frames` frames, by decoding the start of a file `lanes` times in
+    /// parallel.
+    ///
+    /// - Throws: `MediaError`.
     package static func secondsPerPixel(decoding path: String, frames: Int, lanes: Int) throws -> Double {
         // The first reader of a process loads the codecs.
         _ = try MediaDecoder().head(of: path)

@@ -5,7 +5,7 @@ import Generators
 import Hashing
 import Media
 
-// What is known about the scores before the first video.
+// Adds the caveats about the scores that are known before the first video.
 extension PlanResolver {
     func addFacts(to plan: inout RunPlan, _ sources: RunSources, _ clips: PlannedClips) throws {
         let variants = clips.variants.variants
@@ -32,7 +32,7 @@ extension PlanResolver {
         plan.findings.notes += (facts + Self.misfits(of: clips, in: plan)).map { Note.fact($0).at(.detail) }
     }
 
-    /// Reference clips that are not what the models are asked to make.
+    /// Returns the facts about reference clips that start at another frame or have another stride than the models' videos.
     private static func misfits(of clips: PlannedClips, in plan: RunPlan) -> [ScoreFact] {
         let metrics = plan.metrics.filter(\.readsReferences).map(\.id)
         guard !metrics.isEmpty else { return [] }
@@ -88,6 +88,6 @@ extension RunPlan {
 }
 
 extension String {
-    /// Reports add the full stop of a note themselves.
+    /// The text without a final full stop, which reports add to notes themselves.
     package var withoutFullStop: String { hasSuffix(".") ? String(dropLast()) : self }
 }

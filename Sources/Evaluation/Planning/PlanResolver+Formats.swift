@@ -4,19 +4,19 @@ import Foundation
 import Generators
 import Media
 
-/// What a conversion such as `consisti2v-256` does not make equal. The first 16 frames at two rates span different times, and a
-/// lossless copy keeps the traces of a compression.
+/// The properties of a video that a conversion such as `consisti2v-256` does not equalise. The first 16 frames at two rates
+/// span different times, and a lossless copy keeps the traces of a compression.
 package struct OriginalFormat: Sendable, Hashable, Codable {
     /// The rate that the file or its manifest states.
     package var rate: Double?
     package var frames: Int?
-    /// In the words of `PixelEncoding`.
+    /// The compression, as `PixelEncoding` describes it.
     package var compression: String
 
     private enum CodingKeys: String, CodingKey { case rate, frames, compression }
 }
 
-// The format of each model's videos, as far as it is known before the first one is generated.
+// Records the format of each model's videos, as far as it is known before the first one is generated.
 extension PlanResolver {
     /// Records how finished videos are stored. A model writes all its videos alike, so the first readable one tells.
     func addStorage(to plan: inout RunPlan, _ planner: FramePlanner) throws {
@@ -34,7 +34,7 @@ extension PlanResolver {
         plan.findings.pixelStorage = storage.unlessEmpty
     }
 
-    /// Records what the converted videos were.
+    /// Records the original formats of the converted videos.
     ///
     /// - Parameter listed: the samples as the manifests have them, which may state rates.
     func addOriginals(to plan: inout RunPlan, _ planner: FramePlanner, listed: [Sample]) throws {
@@ -60,7 +60,7 @@ extension PlanResolver {
         plan.findings.originals = originals.unlessEmpty
     }
 
-    /// Says which verdicts the formats will cost, while other options can still save days of generating.
+    /// Warns of comparisons that will get no verdict because the formats differ, before days are spent on generating.
     func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [Note] {
         guard plan.variants.contains(where: { $0.kind == .generated }),
             plan.variants.count(where: \.competes) > 1
@@ -117,7 +117,7 @@ extension PlanResolver {
 }
 
 extension PixelStorage {
-    /// nil for a kind of file that can hold several.
+    /// Infers the storage from a file's extension. Returns nil if the extension does not determine it.
     package init?(nameOf path: String) {
         switch path.split(separator: ".").last?.lowercased() {
         case "mp4", "m4v", "webm", "webp": self = .compressed
@@ -134,7 +134,7 @@ extension PixelStorage {
 }
 
 extension RunPlan {
-    /// nil unless a protocol has converted the video.
+    /// Returns the video's format before its conversion, or nil if no protocol has converted it.
     package func original(of video: RunVideo) -> OriginalFormat? {
         findings.originals?[PlannedFrames.Address(video).key]
     }

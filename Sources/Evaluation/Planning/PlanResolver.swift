@@ -21,7 +21,9 @@ public struct PlanResolver: Sendable {
     package var outline: DatasetOutline?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     package var hasStandInGenerators = false
-    /// - Parameter programs: those of the user's that have been asked already what they are.
+    /// Makes a resolver.
+    ///
+    /// - Parameter programs: the cache of the user's scripts and their descriptions.
     package init(
         testSetRegistry: TestSetRegistry, locator: WeightLocator, programs: ExternalPrograms,
         host: any PlanningHost
@@ -32,6 +34,8 @@ public struct PlanResolver: Sendable {
         self.host = host
     }
 
+    /// Resolves the configuration of one test set.
+    ///
     /// - Throws: `RunnerError.unknown` with the nearest names, `TestSetError`, `GeneratorError` and
     ///   `CheckpointError` for files of the user's that cannot be used. A metric whose official weights are missing or do not
     ///   load is no error: the plan says why it is unavailable.
@@ -91,7 +95,7 @@ public struct PlanResolver: Sendable {
         }
     }
 
-    /// What the database keeps of a run.
+    /// Builds the `RunPlan`, which is the part that the database keeps.
     private func plan(
         of testSet: RunPlan.TestSetReference, _ sources: RunSources, _ samples: [SampleRecord],
         _ clips: PlannedClips,
@@ -131,7 +135,7 @@ public struct PlanResolver: Sendable {
         return plan
     }
 
-    /// Adds what running the plan needs.
+    /// Completes the plan with the generators, metrics and references that are needed to run it.
     private func resolved(
         _ plan: RunPlan, _ sources: RunSources, _ samples: [SampleRecord], _ clips: PlannedClips,
         _ features: FeatureExtractors, _ configuration: RunConfiguration
@@ -177,7 +181,7 @@ public struct PlanResolver: Sendable {
         return resolved
     }
 
-    /// The metric as a column; without its weights, the reason and the remedy.
+    /// Describes a metric for the plan. If its weights are missing, `unavailable` has the reason and the remedy.
     static func info(_ metric: any Metric, _ features: FeatureExtractors, in compute: Compute) throws
         -> MetricInfo
     {
@@ -219,18 +223,19 @@ extension RunConfiguration {
         (metrics ?? []).filter { $0.lowercased() != MetricRegistry.defaultGroup }
     }
 
-    /// Datasets keep the metrics of their protocols, and a run that stops early has no distribution metrics.
+    /// Whether the main metrics are added to the defaults. Datasets keep the metrics of their protocols, and a run that stops
+    /// early has no distribution metrics.
     package var addsMainMetrics: Bool {
         usesDefaultMetrics && untilDecided.isEmpty && task.testSet == "folder"
     }
 }
 
 extension Collection {
-    /// Stored plans leave out what is empty.
+    /// The collection, or nil if it is empty. Stored plans omit empty fields.
     var unlessEmpty: Self? { isEmpty ? nil : self }
 }
 
 extension Compute {
-    /// What the kernels of new results are recorded as.
+    /// The name of the CPU tier or the kind of device, which is recorded with new results.
     package var kernels: String { device == .cpu ? "\(tier)" : device.kind }
 }

@@ -4,9 +4,9 @@ import Files
 
 /// The variants of a plan with all that reports need to know of their design: models, factors and the baseline.
 package struct PlannedDesign {
-    /// In the order of their levels.
+    /// The variants, in the order of their factors' levels.
     private(set) var variants: [PlannedVariant]
-    /// What was guessed, and a baseline that takes no effect.
+    /// The notes on guessed factors, and on a baseline that has no effect.
     private(set) var notes: [String] = []
 
     /// - Throws: `RunnerError.option` for a baseline that names no variant or several.
@@ -40,7 +40,8 @@ package struct PlannedDesign {
         notes.append("the baseline “\(name)” is not among this test set's variants, \(choices)")
     }
 
-    /// By its name, by levels such as `cfg=7.5,steps=25`, by the value of its only factor, or by its folder.
+    /// Finds variants by name, by levels such as `cfg=7.5,steps=25`, by the value of a factor, or by folder. The first rule
+    /// that matches is used.
     package static func variants(called name: String, among all: [Variant]) -> [Variant] {
         let titles = all.withShortTitles.map(\.title)
         let assignments = name.split(separator: ",").map {

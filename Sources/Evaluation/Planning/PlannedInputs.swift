@@ -4,7 +4,7 @@ import Foundation
 import Hashing
 import Media
 
-/// What metrics read beside each video of a plan.
+/// Looks up the prompt, image, labels and reference clip that metrics read for each video of a plan.
 ///
 /// A generated video has the inputs of its sample. A finished one may have its own: two variants' folders can hold other prompts
 /// or reference videos for the same sample.
@@ -30,7 +30,7 @@ package struct PlannedInputs {
         return sample
     }
 
-    /// The sample as this video has it.
+    /// Returns the sample with any inputs that only this video has.
     package func sample(of video: RunVideo) -> Sample {
         samplesOfVideos[resolved.plan.key(of: video)] ?? sampleRecord(video.sample).sample
     }
@@ -85,7 +85,7 @@ package struct PlannedInputs {
             imageWindow: resolved.plan.imageWindow(of: video))
     }
 
-    /// Adds to a plan what its samples do not say of their videos, so that other inputs make another plan.
+    /// Records in the plan the inputs in which videos differ from their samples, so that changing them changes the plan's hash.
     func describeOwnInputs(of videos: [VideoTable.Row], in plan: inout RunPlan) {
         guard !samplesOfVideos.isEmpty else { return }
         let readsMovement = plan.metrics.contains { $0.neededInputs.contains(.cameraMovement) }
@@ -137,7 +137,7 @@ package struct ScoredFile {
     package var content: String
     var assumedRate: Double?
     package var inputs: VideoInputs
-    /// Without folders and ending.
+    /// The name of the file, without folders and extension.
     var name: String
     /// The id of its sample.
     var sample: String
@@ -154,7 +154,7 @@ package struct ScoredFile {
         return key
     }
 
-    /// The key of the reason why a metric skips it.
+    /// Returns the key under which the reason is stored if a metric skips this video.
     package func keyOfSkip(for metric: MetricInfo) -> ScoreKey {
         var key = key(for: metric)
         key.sample = sample

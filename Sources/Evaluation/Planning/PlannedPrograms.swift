@@ -5,24 +5,25 @@ import Metrics
 package struct PlannedProgram: Sendable, Hashable, Codable {
     /// The id of the variant or metric.
     package var user: String
-    /// `ProgramRecord.key`
+    /// The `ProgramRecord.key` of its code.
     package var key: String
-    /// For the report.
+    /// The notes for the report.
     package var notes: [String]
 
     private enum CodingKeys: String, CodingKey { case user, key, notes }
 }
 
 extension ResolvedPlan {
+    /// The script behind one variant or metric of the plan.
     package struct Program {
         /// The id of the variant or metric.
         package var user: String
         package var code: ProgramCode
-        /// `videos` or `scores`
+        /// The word for its results in messages: `videos` or `scores`.
         package var results: String
         var warnings: [String]
 
-        /// What it calls itself, which all its variants share.
+        /// The name that the script gives itself, which all its variants share.
         package var name: String { code.settings["name"] ?? user }
 
         fileprivate var notes: [String] {
@@ -65,7 +66,7 @@ extension ResolvedPlan {
         return planned.isEmpty ? nil : planned
     }
 
-    /// What to say before the first video.
+    /// The warnings about scripts that are shown before the first video.
     package var programWarnings: [String] {
         programs.flatMap(\.notes).uniqued()
     }

@@ -9,7 +9,7 @@ import Synchronization
 import Tensor
 
 extension FeatureExtractors {
-    /// The metrics' networks with the weights that somebody chose.
+    /// Makes the metrics' networks with the chosen weights.
     package convenience init(_ given: WeightChoice, locator: WeightLocator) {
         self.init(registrations: ExtractorRegistry.all) { networks in
             let planned = try PlannedWeights(of: networks, in: given.forMetrics(), locator: locator)
@@ -19,7 +19,7 @@ extension FeatureExtractors {
 
     /// The networks and weights that a metric needs; none for metrics of pixels alone.
     ///
-    /// - Throws: also the error of a file that does not load, so that nobody learns of it after the first videos.
+    /// - Throws: the error of a file that does not load, so that it is reported before any video is generated.
     package func weights(of metric: MetricDescriptor, in compute: Compute) throws -> [NetworkWeights] {
         try metric.allFeatures.reduce(into: []) { found, key in
             guard let weights = try weightIdentity(for: key) else { return }
@@ -43,7 +43,8 @@ private final class PlannedWeights: Sendable {
     private let networks: [String]
     private let sources: [String: WeightChoice]
     private let locator: WeightLocator
-    /// What each network had when the plan was made. Its file is opened again for every load, and may have been replaced.
+    /// The hash of each network's weights when the plan was made. Its file is opened again for every load, and may have been
+    /// replaced.
     private let hashes = Mutex<[String: String]>([:])
 
     init(of networks: [String], in choice: WeightChoice, locator: WeightLocator) throws {
@@ -54,8 +55,10 @@ private final class PlannedWeights: Sendable {
         self.locator = locator
     }
 
-    /// - Throws: `CheckpointError.unreadable` for other weights than the first time, and `.unloadable` for a file in the cache
-    ///   that cannot be opened.
+    /// Opens the weights of a network.
+    ///
+    /// - Throws: `CheckpointError.unreadable` if they have changed since the first time, and `.unloadable` for a file in the
+    ///   cache that cannot be opened.
     func open(_ network: String) throws -> any WeightSource {
         guard let source = sources[network] else {
             preconditionFailure("\(network) is not among \(networks)")
@@ -106,7 +109,7 @@ private final class PlannedWeights: Sendable {
         return unverified.isEmpty ? files : unverified
     }
 
-    /// Returns nil for weights that are computed.
+    /// Returns the file of a network's weights, or nil if they come from no file, as random weights do.
     private func file(of network: String) throws -> File? {
         let weights = try open(network)
         if let stored = weights as? CheckpointWeights {
@@ -120,7 +123,8 @@ private final class PlannedWeights: Sendable {
         (try? OfficialFile.file(for: file.network)).flatMap(locator.officialFile)?.path == file.path
     }
 
-    /// The user has not chosen the files in the cache, so their faults cost only their metrics, as missing files do.
+    /// Converts the error of a cached file into one that disables only its metrics, as a missing file does. The user has not
+    /// chosen these files.
     private func failure(_ error: any UserFacingError, ofCached networks: [String]) throws -> any Error {
         let files = try networks.map(OfficialFile.file)
         let paths = files.compactMap { locator.officialFile(for: $0)?.path }

@@ -1,7 +1,7 @@
 import Benchmarks
 import Workers
 
-/// Stands between planning and a results folder, so that planning itself opens no database and writes no file.
+/// The access to a results folder that planning needs. Planning itself opens no database and writes no file.
 package protocol PlanningHost: Sendable {
     /// Which code has made the stored results of custom models and metrics.
     func programHistory() throws -> ProgramHistory
@@ -13,12 +13,12 @@ package protocol PlanningHost: Sendable {
     func storedVersions(ofTestSet id: String) throws -> [String]
     /// The ids that an experiment has selected with its limit; nil unless it is being reproduced.
     func reproducedSamples() throws -> [String]?
-    /// nil unless the folder has results.
+    /// Returns the plan of the last run in a folder, or nil if the folder has no results.
     func lastPlan(inResults folder: String) -> RunPlan?
 
-    /// nil in a dry run.
+    /// Returns a decoder that records crashes, or nil in a dry run.
     func guardedDecoder() throws -> GuardedDecoder?
-    /// Returns the path of the table; nil in a dry run.
+    /// Saves a corrected table of videos and returns its path, or nil in a dry run.
     func save(correction: VideoTable) throws -> String?
     /// The path of a copy of a video that follows the protocol; nil in a dry run.
     func copy(of video: ImportedModel.Video, following rule: ComparisonProtocol) throws -> String?

@@ -25,15 +25,15 @@ package struct PlannedVariant: Sendable {
     package var cost: GenerationCost?
     /// Equal for the variants of one generator, which share their loaded networks; nil for a variant that shares none.
     package var model: Int?
-    /// nil unless a program of the user's generates its videos.
+    /// The custom model that generates its videos, or nil.
     package private(set) var custom: ExternalGenerator?
-    /// nil unless it generates its videos.
+    /// The abilities of its generator, or nil if its videos are not generated.
     package private(set) var abilities: GeneratorAbilities?
     /// The frame rate of real clips that are cut for a model; nil for the test set's.
     package var realClipRate: Double?
     private var format: VideoFormat?
     private var firstFrameCheck: FirstFrameCheck?
-    /// What the first frames of its finished videos have shown to be wrong.
+    /// Its finished videos that do not start from their input images.
     var wrongStarts: WrongStarts?
 
     package var isFullSize: Bool { abilities?.isFullSize == true }
@@ -93,7 +93,7 @@ package struct PlannedVariant: Sendable {
             frames: size.frames, width: size.width, height: size.height, framesPerSecond: framesPerSecond)
     }
 
-    /// Looks at the size of a sample's first frame, where a generator cannot use all.
+    /// Throws if the generator cannot use an input image of this size.
     func check(_ input: InputImage, of sample: Sample) throws {
         guard let firstFrameCheck, let pixels = input.pixels else { return }
         do {
@@ -103,7 +103,7 @@ package struct PlannedVariant: Sendable {
         }
     }
 
-    /// The variant with a negative prompt, which decides the pixels as the generator's settings do.
+    /// Returns the variant with a negative prompt. The prompt becomes part of its identity, because it changes the pixels.
     func avoiding(_ negativePrompt: String) -> Self {
         guard !negativePrompt.isEmpty else { return self }
         var planned = self
@@ -140,11 +140,11 @@ package struct VariantVideos: Sendable {
 }
 
 extension Variant {
-    /// What an imported model's identity calls the protocol that its videos were brought to.
+    /// The key in an imported model's settings for the protocol that its videos were converted to.
     static let protocolSetting = "protocol"
     static let nameSetting = "system"
 
-    /// Under which names its videos may be compared. Generated ones meet a named protocol if they have its form.
+    /// Returns the protocols under which its videos may be compared. Generated videos meet a protocol if they have its format.
     package func comparisonProtocols(_ form: TestSetProtocol?) -> [String]? {
         switch kind {
         case .reference: return nil
@@ -173,7 +173,7 @@ extension Variant {
 
 /// A plan with everything needed to run it.
 public struct ResolvedPlan: Sendable {
-    /// What the store keeps. Its metrics include those without weights.
+    /// The part that the database keeps. Its metrics include those without weights.
     public var plan: RunPlan {
         get { boxedPlan }
         set { boxedPlan = newValue }
@@ -182,30 +182,30 @@ public struct ResolvedPlan: Sendable {
     package var testSet: any TestSet
     package var samples: [SampleRecord]
     package var sources: [PlannedVariant]
-    /// Those that can be computed.
+    /// The metrics that can be computed.
     package var metrics: [any Metric]
     /// The metrics that tables give, and their values.
     package var ratings = PlannedRatings()
     package var features: FeatureExtractors
     package var encoding: VideoEncoding
     package var reference = ReferenceSource.none
-    /// nil unless a metric compares each video with its real clip.
+    /// The pairs of videos and reference clips. It is nil unless a paired metric is computed.
     package var pairs: VideoPairs?
-    /// Those whose frames are checked: `pairs`, or else those that distribution metrics are cut like.
+    /// The pairs whose alignment is checked: `pairs`, or else those that only check the clips of distribution metrics.
     var checkedPairs: VideoPairs?
-    /// What is known about the reference clips before the first video.
+    /// The warnings about reference clips and formats that are known before the first video.
     var clipWarnings: [Note] = []
-    /// Those about how the real videos are cut.
+    /// The warnings about how the real videos are cut.
     var cutWarnings: [String] = []
     /// The finished videos of folders and manifests.
     package var videoTable = VideoTable([])
     /// Names the settings that do not take effect.
     package var settingWarnings: [String] = []
-    /// Empty while a dataset is missing, because its samples are unknown.
+    /// The metrics that the user has named. It is empty while a dataset is missing, because its samples are unknown.
     var namedMetrics: [NamedMetric] = []
     /// Set if no real video is long enough for the reference clips of some variant. It says so, with advice if there is any.
     var referenceObstacle: String?
-    /// Whether some of them are too short, which a warning says before the first video.
+    /// Whether some reference videos are too short for their clips. A warning says so before the first video.
     package var hasShortReferences = false
     /// The models that have to generate videos before `--protocol common` can cover those.
     package var awaitedModels: [String] = []
@@ -242,9 +242,9 @@ extension ResolvedPlan {
         return videos.video(of: video.sample, number: video.seed)?.sha256
     }
 
-    /// How many videos are scored at once.
+    /// Returns the number of videos that are scored in parallel.
     ///
-    /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
+    /// - Parameter jobs: the value of `--jobs`, or nil for a number that suits this machine.
     package func lanes(_ jobs: Int?) -> Int {
         // Judges are asked one question at a time.
         customMetrics.isEmpty ? Lanes.count(jobs: jobs, hasNetworks: hasNetworks) : 1
@@ -274,7 +274,7 @@ extension VideoEncoding {
         }
     }
 
-    /// What file names of this encoding end in; empty for folders.
+    /// The file extension for this encoding. It is empty for folders.
     package var fileExtension: String {
         switch self {
         case .h264: "mp4"

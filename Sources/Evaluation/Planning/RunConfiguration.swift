@@ -43,11 +43,11 @@ public struct RunConfiguration: Sendable {
     public var annotations: String?
     /// Which of the user's own files are used, and which columns of their tables.
     public var input = InputOptions()
-    /// What the user says of file names, of prompts, images, real clips and variants; nil if nothing.
+    /// The rule of `--match` for matching files with samples, or nil for the default.
     public var match: SampleMatching.Choice?
     /// How real clips are fitted to the videos that they are compared with one by one.
     public var fitting = PairFitting()
-    /// One of `protocolNames`; nil if the user names none.
+    /// The protocol, which is one of `protocolNames`. It is nil if the user names none.
     package var comparison: String?
     /// The metrics of tables of scores in which lower values are better.
     package var lowerMetrics: [String] = []
@@ -73,7 +73,7 @@ public struct RunConfiguration: Sendable {
     public var negativePrompt: String?
     /// Options that override the test set's sampler settings. Each applies to every generator that has it.
     public var generatorOptions = GeneratorOptionValues()
-    /// Further settings of all generators, over those above and the weakest first. Lists of values are factors.
+    /// Further settings of all generators, which override the options above. Later entries win. Lists of values are factors.
     package var settings: [GivenSetting] = []
     /// Who has chosen `ablations` and `weights`.
     package var ablationsOrigin = VariantSetting.Origin.commandLine
@@ -146,7 +146,7 @@ public struct ChosenGenerator: Sendable, Hashable {
     package var settings: [GivenSetting] = []
     /// The checkpoints of its training that are left out, because they are not complete.
     package var skippedCheckpoints: [String] = []
-    /// nil for generators given on the command line.
+    /// The position in the plan file, or nil for a generator that is given on the command line.
     public var place: Place?
 
     public init(
@@ -162,8 +162,8 @@ extension ChosenGenerator {
     /// The name of the built-in model that only moves the camera.
     package static let smallModel = "small"
 
-    /// Alone, the small model is stored as `ConsistI2V`, like the videos of `--generator-weights small`. Beside that model, it needs
-    /// another name.
+    /// Renames the small model if the plan also has the full one. Alone, it is stored as `ConsistI2V`, like the videos of
+    /// `--generator-weights small`.
     package func named(beside all: [ChosenGenerator]) -> ChosenGenerator {
         let hasNamesake = all.contains { $0.id == id && $0.name == nil && $0.weights == nil }
         guard weights == Self.smallModel, name == nil, hasNamesake else { return self }
@@ -178,7 +178,7 @@ extension ChosenGenerator: ExpressibleByStringLiteral {
 }
 
 extension ChosenGenerator {
-    /// Puts file and line before what is wrong with its settings, where a plan names it.
+    /// Runs `body`, and adds the file and line of this generator to any `GeneratorError`.
     func placing<Value>(_ body: () throws -> Value) throws -> Value {
         do {
             return try body()
@@ -211,7 +211,7 @@ package enum SeedList {
         return seeds.uniqued()
     }
 
-    /// `[0, 1, 2, 7]` as `0..2,7`.
+    /// Writes seeds in their short form, such as `0..2,7` for `[0, 1, 2, 7]`.
     package static func describe(_ seeds: [UInt64]) -> String {
         var parts: [String] = []
         var index = 0

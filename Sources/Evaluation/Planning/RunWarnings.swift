@@ -31,7 +31,7 @@ package struct RunWarnings {
         }
     }
 
-    /// Empty if nothing reads the reference clips, because all their metrics lack weights.
+    /// The warnings about cutting the reference clips. There are none if all metrics that read the clips lack weights.
     private var cutWarnings: [String] {
         let readers = plan.metrics.filter(\.readsReferences)
         let areUnread = !readers.isEmpty && readers.allSatisfy(lacksWeights)
@@ -39,14 +39,14 @@ package struct RunWarnings {
         return areUnread && !areScored ? [] : resolved.cutWarnings
     }
 
-    /// What happens to one metric, such as "will be skipped: no prompt".
+    /// A problem of one metric, such as "will be skipped: no prompt".
     private struct Problem {
         var metric: String
         var text: String
         var topic: Note.Topic?
     }
 
-    /// One sentence for all metrics that have the same problem.
+    /// Returns one warning for each group of metrics that have the same problem.
     private static func sentences(_ problems: [Problem]) -> [Note] {
         problems.grouped(by: \.text).map { group in
             let metrics = group.map(\.metric).uniqued().joined(separator: ", ")
@@ -54,12 +54,12 @@ package struct RunWarnings {
         }
     }
 
-    /// `a, b, c and 3 more`
+    /// Returns a text such as `a, b, c and 3 more`.
     package static func listed(_ names: [String]) -> String {
         names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
     }
 
-    /// Without the default metrics that the plan's note names.
+    /// The plan's metrics, except the default ones that another note already names as left out.
     private var metrics: [MetricInfo] {
         plan.metrics.filter { plan.findings.defaultMetrics?.leftOut.contains($0.id) != true }
     }
@@ -97,13 +97,13 @@ package struct RunWarnings {
         }
     }
 
-    /// A test set may compute a metric on some of its categories only, which is no problem.
+    /// Returns the samples of the categories on which the test set computes this metric.
     private func samples(meantFor metric: MetricInfo) -> [SampleRecord] {
         resolved.samples.filter { plan.testSet.omits?[$0.category]?.contains(metric.id) != true }
     }
 
-    /// Generated videos that will be too short, too small or too few. Finished videos may differ from each other, and are told
-    /// one by one.
+    /// Returns the problems of generated videos that will be too short, too small or too few. Finished videos may differ from
+    /// each other, so their problems are reported one by one.
     private func shortcomings(of info: MetricInfo) -> [Problem] {
         guard resolved.missingReference(of: info) == nil, let metric = try? MetricRegistry.metric(info.id)
         else {
@@ -165,7 +165,7 @@ package struct RunWarnings {
         }.map { Problem(metric: $0.id, text: text) }
     }
 
-    /// About the videos that will be generated. For finished ones, the report has the same advice.
+    /// The advice on metrics for the videos that will be generated. For finished videos, the report has the same advice.
     private var metricAdvice: [String] {
         let videos = zip(plan.variants, resolved.sources).flatMap { variant, source -> [VideoMetadata] in
             guard let size = source.size else { return [] }
@@ -183,7 +183,8 @@ package struct RunWarnings {
         }
     }
 
-    /// Imported models in a test set; for scored folders, matching has told this already.
+    /// The warnings about samples that imported models have no video for. For scored folders, matching has already reported
+    /// these.
     private var missingVideos: [String] {
         guard resolved.testSet.finished == nil else { return [] }
         return zip(plan.variants, resolved.sources).compactMap { variant, source in
@@ -220,7 +221,7 @@ package struct RunWarnings {
 
 /// The comparisons of some factors, and the fewest samples with which the report gives them verdicts.
 package struct ComparisonFamily: Sendable {
-    /// What the compared variants differ in; empty for all pairs of models.
+    /// The factors in which the compared variants differ. It is empty if all pairs of models are compared.
     package var factors: [String]
     package var comparisons: Int
     package var samplesNeeded: Int

@@ -3,10 +3,10 @@ import Statistics
 
 /// Decides which samples of a run are resampled together.
 package struct SampleGrouping {
-    /// Something that samples can share.
+    /// One reason for samples to be related, such as a shared input image.
     private struct Source {
         var name: String
-        /// By sample.
+        /// The group of each sample, by its id.
         var groups: [String: String]
         /// Whether only names suggest the groups, and they are so large that they may be classes of clips instead of seeds.
         var mayBeClasses: Bool
@@ -21,7 +21,7 @@ package struct SampleGrouping {
 
     /// The group of each sample that is not alone.
     package private(set) var groups: [String: String] = [:]
-    /// What was decided.
+    /// The note on which samples were grouped.
     package var notes: [Note] = []
 
     /// - Parameter declared: returns the group that a sample has from its manifest, or from the names of its videos.
@@ -51,7 +51,7 @@ package struct SampleGrouping {
     private static let manifestSource = "manifest group"
     private static let nameSource = "presumed prompt"
 
-    /// nil for a group that was guessed or derived.
+    /// Returns the group if a manifest has stated it, and nil if it was guessed or derived.
     private static func manifestGroup(_ group: String?) -> String? {
         PresumedGroup.isLabel(group) || SourceVideoGroup.isLabel(group) ? nil : group
     }

@@ -7,7 +7,7 @@ struct StoppingPlanner {
 
     /// The metrics that the run computes.
     private(set) var metrics: [any Metric]
-    /// Ids of those that have to be decided.
+    /// The ids of the metrics whose comparisons have to be decided.
     private var deciding: [String] = []
     /// Ids of the distribution metrics that were asked for.
     private let omitted: [String]
@@ -45,7 +45,8 @@ struct StoppingPlanner {
         omitted = metrics.filter { $0 is any SetMetric && !($0 is UnpairedKernelMetric) }.map(\.descriptor.id)
     }
 
-    /// The value of a distribution metric changes with N, so the kernel distance of its features decides for it.
+    /// Returns the id of the metric that decides. For a distribution metric, whose value changes with the number of videos,
+    /// that is the kernel distance of its features.
     private static func decidingID(of metric: any Metric) -> String {
         UnpairedKernelMetric(for: metric)?.descriptor.id ?? metric.descriptor.id
     }

@@ -21,15 +21,15 @@ package struct UnderstoodInputs: Sendable {
     }
 
     package private(set) var models: [Model] = []
-    /// Empty if the samples have none.
+    /// The categories with their sizes. It is empty if the samples have none.
     package private(set) var categories: [Category] = []
     package private(set) var independentGroups: Int
     /// The frame sizes of the reference videos, such as `256×256`, the most frequent first.
     package private(set) var referenceSizes: [String] = []
-    /// What is wrong with the reference videos.
+    /// The problems of the reference videos.
     package private(set) var warnings: [String] = []
 
-    /// Headers that are read for `referenceSizes`. A dataset can have thousands of videos.
+    /// The largest number of headers that are read for `referenceSizes`. A dataset can have thousands of videos.
     private static let inspectedReferences = 200
 
     package init(_ resolved: ResolvedPlan, _ configuration: RunConfiguration) throws {
@@ -64,7 +64,8 @@ package struct UnderstoodInputs: Sendable {
         }
     }
 
-    /// Paired metrics fail on a reference video of another size, unless it is fitted or either video is cropped.
+    /// Returns a warning if paired metrics will fail because reference videos have another size and are neither fitted nor
+    /// cropped.
     private static func sizeWarning(_ resolved: ResolvedPlan, _ reader: inout VideoHeader.Reader) throws
         -> String?
     {
@@ -97,7 +98,7 @@ extension ResolvedPlan {
     package static let unusedReferenceNote =
         "none of these metrics uses the reference videos; add --metrics fvd,fid"
 
-    /// A test set's own reference videos do not count if its videos are generated: nobody has asked for them.
+    /// Whether the plan has reference videos that no metric reads. A test set's own do not count if its videos are generated.
     package func hasUnusedReference(_ configuration: RunConfiguration) -> Bool {
         plan.reference != nil
             && !plan.metrics.contains(where: \.readsReferences)

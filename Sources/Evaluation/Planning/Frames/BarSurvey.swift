@@ -4,9 +4,10 @@ import Hashing
 import Media
 import Tensor
 
-/// Looks for bars in the first frames of some finished videos of each model, for a dry run. A real run looks at all of them.
+/// Looks for bars (plain borders, as in a letterboxed video) in the first frames of a few finished videos of each model. This
+/// serves a dry run; a real run looks at all videos.
 package struct BarSurvey {
-    /// What to tell the user: bars that would be scored, and what `--crop auto` would do.
+    /// The warnings name bars that would be scored. The notes say what `--crop auto` would do.
     package private(set) var warnings: [String] = []
     package private(set) var notes: [String] = []
 
@@ -47,7 +48,7 @@ package struct BarSurvey {
         }
     }
 
-    /// Evenly spaced among the videos of a variant.
+    /// Returns a few evenly spaced videos of a variant.
     private static func chosenVideos(of position: Int, in resolved: ResolvedPlan) -> [Video] {
         guard case .files(let files) = resolved.sources[position].producer else { return [] }
         let all = files.readable(of: resolved.samples.map(\.id))
@@ -61,7 +62,7 @@ package struct BarSurvey {
         }
     }
 
-    /// nil without bars that are worth a note. A file that cannot be read fails with its reason when it is scored.
+    /// Returns the area between the bars, or nil if there are no bars worth a note.
     private static func picture(of video: Video) throws -> FrameCrop.Window? {
         let reader = try VideoReader(path: video.path)
         guard !reader.properties.traits.contains(.setOfImages) else { return nil }

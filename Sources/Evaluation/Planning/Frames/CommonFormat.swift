@@ -1,13 +1,15 @@
 import Benchmarks
 import Media
 
-/// Finds the moments and the picture that all videos of one sample have.
+/// Finds the frame rate, length and picture area that all videos of one sample share, for `--protocol common`.
+///
+/// For example, videos of 2 s at 8 fps and of 4 s at 24 fps are both reduced to their first 2 s at 8 fps.
 package enum CommonFormat {
     /// One of the videos, without its bars.
     package struct Video {
         var format: FrameReduction.Format
         var rate: Double
-        /// It is read only if the videos differ in shape. nil if it cannot be had.
+        /// Reads the first frame, or returns nil if that fails. It is called only if the videos differ in aspect ratio.
         var firstFrame: () -> RGBImage?
 
         package init(format: FrameReduction.Format, rate: Double, firstFrame: @escaping () -> RGBImage?) {
@@ -22,7 +24,7 @@ package enum CommonFormat {
     /// Videos whose sides differ by no more pixels are cropped instead of scaled. The edges of bars are no more exact than that.
     private static let croppedMargin = 4
 
-    /// One for each video.
+    /// Returns the reduction that brings each video to the common format.
     package static func reductions(of videos: [Video]) -> [FrameReduction] {
         guard !videos.isEmpty else { return [] }
         let rate = commonRate(of: videos)
@@ -52,14 +54,14 @@ package enum CommonFormat {
     }
 }
 
-// The moments.
+// Chooses the common frame rate and length.
 extension CommonFormat {
     /// The lowest rate is divided further only within these limits.
     private static let largestDivisor = 4
     private static let lowestDividedRate = 3.0
     private static let fewestStepsAtDividedRate = 3.0
 
-    /// The lowest rate, or a fraction of it at which the other videos can be read in more even steps.
+    /// Returns the lowest rate of the videos, or a fraction of it at which the other videos can be read in more even steps.
     ///
     /// Taking 16 of 24 frames in a second alternates between steps of one and two frames. That would be judged as the model's jerk.
     private static func commonRate(of videos: [Video]) -> Double {
@@ -79,7 +81,7 @@ extension CommonFormat {
             ?? highestRate(withUnevennessUpTo: FrameReduction.slightUnevenness) ?? lowest
     }
 
-    /// A ratio that is nearly whole, such as that of 29.97 to 10 fps, counts as whole.
+    /// Returns the number of source frames per kept frame. A nearly whole ratio, such as that of 29.97 to 10 fps, is rounded.
     private static func step(from rate: Double, to commonRate: Double) -> Double {
         let ratio = rate / commonRate
         return FrameSelection.areDifferent(ratio, ratio.rounded()) ? ratio : ratio.rounded()
@@ -90,7 +92,7 @@ extension CommonFormat {
     }
 }
 
-// The picture.
+// Chooses the common picture area.
 extension CommonFormat {
     /// The part of a scene that a video shows. The sample's first video shows 0…1 along both axes.
     private struct Extent {
@@ -103,7 +105,7 @@ extension CommonFormat {
         var top: Double { (1 - height) * position }
     }
 
-    /// Width over height of usual input images.
+    /// The aspect ratios (width over height) of usual input images.
     private static let usualShapes: [Double] = [9.0 / 16, 2.0 / 3, 3.0 / 4, 1, 4.0 / 3, 3.0 / 2, 16.0 / 9]
 
     /// The part of each video that the others show too.
@@ -135,7 +137,8 @@ extension CommonFormat {
         }
     }
 
-    /// A narrower video may lack the sides of the scene, show more of its top and bottom, or be squeezed. First frames tell which.
+    /// Estimates which part of the scene a video shows. A narrower video may lack the sides of the scene, show more of its top
+    /// and bottom, or be squeezed. Comparing the first frames decides between these.
     private static func extent(of video: Video, beside first: Video, _ firstImage: GreyImage?) -> Extent {
         guard video.size.hasOtherShape(than: first.size) else { return Extent() }
         let candidates = possibleExtents(of: video, beside: first)
@@ -159,8 +162,8 @@ extension CommonFormat {
         return best
     }
 
-    /// What follows if both videos are crops of one image, or if both show all of it. In the first extent, both have the centre
-    /// and the full height, which is assumed without evidence.
+    /// Lists the extents that are possible if both videos are crops of one image, or if both show all of it. The first one is
+    /// assumed without evidence: both videos show the centre and the full height.
     private static func possibleExtents(of video: Video, beside first: Video) -> [Extent] {
         let shape = Double(video.format.width) / Double(video.format.height)
         let firstShape = Double(first.format.width) / Double(first.format.height)

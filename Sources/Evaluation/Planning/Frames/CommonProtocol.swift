@@ -6,9 +6,9 @@ import Hashing
 import Media
 import Tensor
 
-/// What `--protocol common` does to one video.
+/// The change that `--protocol common` makes to one video.
 package struct CommonVideo: Sendable, Hashable, Codable {
-    /// The picture between its bars, in the pixels of the file; nil without bars. It takes the place of the video's crop.
+    /// The area between the video's bars, in the pixels of the file, or nil without bars. It replaces the video's crop.
     package var picture: FrameCrop.Window?
     package var reduction: FrameReduction
 
@@ -19,9 +19,9 @@ package struct CommonVideo: Sendable, Hashable, Codable {
 ///
 /// A video that cannot be read, has a single frame or shows several panels takes no part. It is scored as it is.
 struct CommonProtocol {
-    /// By `PlannedFrames.Address.key`.
+    /// The change to each video, by `PlannedFrames.Address.key`.
     private(set) var videos: [String: CommonVideo] = [:]
-    /// The titles of the models whose format only their videos can tell, and that have yet to generate some.
+    /// The titles of the models that declare no format and whose videos are not all generated yet.
     private(set) var awaitedModels: [String] = []
 
     /// A video that takes part.
@@ -36,10 +36,10 @@ struct CommonProtocol {
     private let sources: RunSources
     private let configuration: RunConfiguration
     private var reader: VideoHeader.Reader
-    /// By sample.
+    /// The videos that take part, by sample id.
     private var members: [String: [Member]] = [:]
 
-    /// Cost: decodes each video once; later commands find the answer in the store.
+    /// Plans the reductions. This decodes each video once; later commands find the measurements in the database.
     ///
     /// - Throws: `RunnerError.option` if a frame rate is unknown.
     init(
@@ -93,11 +93,11 @@ struct CommonProtocol {
     }
 }
 
-// Videos that exist.
+// Measures the videos that already exist.
 extension CommonProtocol {
-    /// What decoding a whole video tells.
+    /// The measurements from decoding a whole video.
     private struct Inspection: Codable {
-        /// After the user's crop.
+        /// The area that the user's crop keeps.
         var area: FrameCrop.Window
         var frames: Int
         var findings: PictureFindings
@@ -170,9 +170,9 @@ extension CommonProtocol {
     }
 }
 
-// Videos whose format is known before they are made.
+// Adds the videos whose format is known before they are generated.
 extension CommonProtocol {
-    /// nil if only its videos can tell their size, length, and the part of the input image that they show.
+    /// Returns nil if the model does not declare its size, its length and how it fits the input image.
     private func declaredFormat(of planned: PlannedVariant) -> TestSetProtocol? {
         if planned.variant.kind == .reference { return sources.testSet.protocolSettings }
         guard let size = planned.size, planned.custom == nil || planned.imageFit != nil else { return nil }
@@ -215,7 +215,7 @@ extension CommonProtocol {
         }
     }
 
-    /// Where a model puts its input image; nil unless it pads it.
+    /// Returns the area of the video that the input image fills, or nil if the model does not pad the image.
     private static func picture(
         of image: ReferenceWindow.Size, in video: ReferenceWindow.Size, fit: ReferenceWindow.Fit
     ) -> FrameCrop.Window? {
@@ -228,9 +228,9 @@ extension CommonProtocol {
     }
 }
 
-// In words.
+// Describes the reductions for the report.
 extension CommonProtocol {
-    /// Says what was dropped; nil if the videos had one format already.
+    /// The note on what was dropped. It is nil if the videos already had one format.
     var note: Note? {
         let all = Array(videos.values)
         guard all.contains(where: { $0.picture != nil || !$0.reduction.changesNothing }) else { return nil }
@@ -260,7 +260,7 @@ extension CommonProtocol {
         var percentOfPixels: Int
     }
 
-    /// Bars do not count as pixels of the model.
+    /// Returns the percentages of a variant's frames and pixels that are dropped. Bars do not count as its pixels.
     private func loss(ofVariant index: Int) -> Loss? {
         let ownMembers = members.values.joined().filter { $0.address.variantIndex == index }
         let reductions = ownMembers.compactMap { videos[$0.address.key]?.reduction }
@@ -281,7 +281,7 @@ extension CommonProtocol {
 }
 
 extension RunConfiguration {
-    /// What the option `protocol` takes.
+    /// The values that the option `protocol` accepts.
     package static let protocolNames = ComparisonProtocol.names + [FrameReduction.protocolName]
 
     package var usesCommonProtocol: Bool { comparison == FrameReduction.protocolName }

@@ -1,11 +1,11 @@
 import Analysis
 import Metrics
 
-/// Which metrics each of a plan's frame options changes.
+/// Works out which metrics each frame option of a plan changes.
 ///
 /// A report must not state a protocol that was not followed: FID reads the first frame even with `--conditioning-frames 1`.
 package struct FrameOptionEffects {
-    /// One option, as some variants have it.
+    /// One option with its value, and the variants and metrics that it affects.
     private struct Use {
         /// Such as `--crop right`.
         var words: String
@@ -32,8 +32,8 @@ package struct FrameOptionEffects {
         }
     }
 
-    /// For the report. Options that change the same numbers share a note. One that changes none may still have answered a question
-    /// or decided a verdict, so nothing is said about it.
+    /// The notes for the report. Options that change the same metrics share a note. An option that changes none gets no note,
+    /// because it may still have answered a `ClipQuestion` or decided a verdict.
     package var notes: [Note] {
         let effective = uses.filter { !$0.metrics.isEmpty }.grouped { [$0.variants, $0.metrics] }
         return effective.map { alike -> Note in

@@ -7,19 +7,19 @@ import Media
 
 /// How one video is aligned with its reference video.
 struct PlannedPair: Sendable {
-    /// What decides the pace once a custom model has generated the video.
+    /// The rule that decides the pace after a custom model has generated the video.
     enum PendingRule { case ratesAlone, lengthsAndRates }
 
     var selection = FrameSelection()
-    /// With a pending rule, only what the model's description suggests.
+    /// The number of reference frames per video frame. With a pending rule, it is only a guess from the model's description.
     fileprivate(set) var pace = ClipPace.stride(1)
     fileprivate(set) var pendingRule: PendingRule?
-    /// Whether an option, the model or a protocol has decided them. The frames then raise no question about them.
+    /// Whether an option, the model or a protocol has set the stride and the offset. Stated values raise no `ClipQuestion`.
     fileprivate(set) var isStrideStated = true
     fileprivate(set) var isOffsetStated = false
     /// Whether a custom model generates the video, so that only the run can look at its frames.
     fileprivate var isCheckedLater = false
-    /// These are nil unless the pace depends on them.
+    /// The formats of the video and of its reference video. They are nil unless the pace depends on them.
     fileprivate var video: VideoHeader?
     fileprivate var real: VideoHeader?
     fileprivate var inputFrame = 0
@@ -33,7 +33,7 @@ struct PlannedPair: Sendable {
         }
     }
 
-    /// That of the real video to the video's; nil if it is unknown.
+    /// Returns the frame rate of the reference video divided by that of the video, or nil if either is unknown.
     func rateRatio(for pair: VideoPairs.Video) -> Double? {
         header(of: pair).flatMap { real?.rate(over: $0) }
     }
@@ -60,7 +60,7 @@ struct PlannedPairs: Sendable {
     fileprivate var pairs: [PlannedFrames.Address: PlannedPair] = [:]
     /// The positions of the variants whose stride depends on a length that only their videos will tell.
     fileprivate(set) var awaitingLength: Set<Int> = []
-    /// What readers of the scores should know about it.
+    /// The facts about the alignment that readers of the scores should know.
     fileprivate(set) var facts: [ScoreFact] = []
 
     subscript(video: PlannedFrames.Address) -> PlannedPair {
@@ -76,7 +76,7 @@ struct PlannedPairs: Sendable {
 }
 
 extension FramePlanner {
-    /// What is remarkable about one pair.
+    /// An unusual property of one pair, which the report mentions.
     private struct Remark {
         enum Kind { case byTime, equalLength, shortReference, aspectRatio }
 
@@ -87,6 +87,8 @@ extension FramePlanner {
         var reference: VideoHeader
     }
 
+    /// Aligns every video with its reference video.
+    ///
     /// - Throws: `RunnerError.option` if alignment by time is asked for and a rate is unknown.
     func pairs(with clips: VideoPairs, _ samples: [Sample], fitting: PairFitting) throws -> PlannedPairs {
         var result = PlannedPairs()
@@ -261,7 +263,7 @@ extension FramePlanner {
 extension VideoHeader {
     package var size: ReferenceWindow.Size { .init(width: width, height: height) }
 
-    /// A length from which a real video is clearly longer than a clip of so many frames; see `ClipPace`.
+    /// Returns the length from which a reference video is clearly longer than a clip of `frames` frames; see `ClipPace`.
     static func lengthBeyond(_ frames: Int, stride: Double, offset: Int) -> Int {
         let spanned = min(Double(frames + 2) * max(1, stride), Double(Limits.frames))
         return max(0, offset) + Int(spanned.rounded(.up))
@@ -285,13 +287,13 @@ extension ReferenceWindow.Size {
 
 /// Phrases that the notes on frames share.
 package enum FrameNoteText {
-    /// `5 videos (a.mp4, b.mp4, c.mp4 and 2 more)`
+    /// Returns a text such as `5 videos (a.mp4, b.mp4, c.mp4 and 2 more)`.
     package static func videos(_ names: [String]) -> String {
         let more = names.count > 3 ? " and \(names.count - 3) more" : ""
         return "\(CountText.text(names.count, "video")) (\(names.prefix(3).joined(separator: ", "))\(more))"
     }
 
-    /// `16 fps`, or `24 to 30 fps`
+    /// Returns a text such as `16 fps` or `24 to 30 fps`.
     package static func rates(_ rates: [Double]) -> String {
         [rates.min(), rates.max()].compactMap(\.self).map(number).uniqued().joined(separator: " to ") + " fps"
     }

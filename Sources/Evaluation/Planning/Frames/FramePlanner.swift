@@ -12,14 +12,14 @@ struct FramePlanner: Sendable {
         var address: PlannedFrames.Address
         var key: PlannedVideoKey
         var variant: Variant
-        /// nil for a video that is yet to be generated.
+        /// The path of the file, or nil for a video that is yet to be generated.
         var path: String?
         /// The file that a protocol has converted to `path`; nil if there is none, or if it has changed since.
         var original: String?
-        /// Of a video that is yet to be generated.
+        /// The expected format of a video that is yet to be generated.
         var expected: VideoHeader?
         var modelStride: Double?
-        /// Whether a program of the user's generates it. What that has not declared is only a guess in `expected`.
+        /// Whether a custom model generates the video. Values in `expected` that its script has not declared are only guesses.
         var isCustom = false
         var declaredFrames: Int?
         var isRateDeclared = false
@@ -27,7 +27,7 @@ struct FramePlanner: Sendable {
 
     private(set) var frames = PlannedFrames()
     private var notes: [Note] = []
-    /// Names the frame options for models that this test set does not have.
+    /// The warnings about frame options for models that this test set does not have.
     private(set) var unusedOptions: [String] = []
     /// See `CommonProtocol.awaitedModels`.
     private(set) var awaitedModels: [String] = []
@@ -80,7 +80,9 @@ struct FramePlanner: Sendable {
         if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
     }
 
-    /// - Parameter seed: one that the column's model has, if that generates its videos.
+    /// Adds the column of real clips as a further variant.
+    ///
+    /// - Parameter seed: any seed of the column's model, if that model generates its videos.
     mutating func add(_ column: RealClipColumn, samples: [String], seed: Int) {
         let modelSeed = variants[column.modelIndex].kind == .generated ? seed : 0
         for sample in samples {
@@ -166,7 +168,7 @@ struct FramePlanner: Sendable {
         }
     }
 
-    /// Takes the rates of a manifest's column `fps`. One that repeats what the file states changes nothing, not even a key.
+    /// Records the frame rates in a manifest's column `fps`. A rate that equals the file's own is ignored, so no key changes.
     private mutating func takeRates(ofVideos found: [Sample], references: [Sample]) throws {
         var reader = VideoHeader.Reader(makeDecoder)
         var replaced = 0

@@ -3,22 +3,22 @@ import Hashing
 import Media
 import Metrics
 
-/// The part of a `FrameSelection` that concerns one file: what its features are computed from.
+/// The frames and pixels of one file that metrics see. It is the part of a `FrameSelection` that the file's features depend on.
 package struct FrameView: Sendable, Equatable {
     private var rate: Double?
     private var crop: FrameCrop?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
-    /// Applies after the crop.
+    /// The reduction of `--protocol common`, which is applied after the crop.
     package var reduction: FrameReduction?
-    /// What `FrameCrop.auto` keeps of this file; nil for all of it, and until the file has been looked at.
+    /// The area that `FrameCrop.auto` keeps. It is nil if that is the whole frame, or if the file has not been inspected yet.
     package var foundPicture: FrameCrop.Window?
 
     package var removesBars: Bool { crop == .auto }
 
     private var appliedCrop: FrameCrop? { removesBars ? foundPicture.map(FrameCrop.window) : crop }
 
-    /// The whole file.
+    /// Makes a view of the whole file.
     init() {}
 
     package init(ofVideo selection: FrameSelection) {
@@ -27,14 +27,14 @@ package struct FrameView: Sendable, Equatable {
         reduction = selection.reduction
     }
 
-    /// The frames that the model has made, which its reference video and input image are fitted to.
+    /// This view without the reduction. The reference video and the input image are fitted to these frames.
     package var unreduced: FrameView {
         var view = self
         view.reduction = nil
         return view
     }
 
-    /// For distribution metrics.
+    /// Makes the view of a reference video for distribution metrics.
     init(ofReference selection: FrameSelection) {
         rate = selection.referenceRate
         crop = selection.referenceCrop
@@ -68,12 +68,12 @@ package struct FrameView: Sendable, Equatable {
         return result
     }
 
-    /// nil without a crop, and for one that does not fit.
+    /// Returns the cropped area, or nil if there is no crop or it does not fit.
     package func window(in file: VideoMetadata) -> FrameCrop.Window? {
         appliedCrop?.window(width: file.width, height: file.height)
     }
 
-    /// What an inspector has found in the frames of this view, in the pixels of the file.
+    /// Returns an inspector's findings for the frames of this view, converted to the pixels of the file.
     package func findings(of inspector: PictureInspector, in file: VideoMetadata) -> PictureFindings {
         let crop = window(in: file)
         guard let reduction else { return inspector.findings(crop: crop) }
@@ -83,13 +83,15 @@ package struct FrameView: Sendable, Equatable {
         return findings
     }
 
+    /// Returns those of `frames` that metrics see, cropped and reduced.
+    ///
     /// - Parameter start: the number of the first of these frames in the file.
     /// - Throws: `MediaError.unsupported` if the crop does not fit.
     package func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
         try zip(start..., frames).filter { takes($0.0) }.map { try picture(of: $0.1, in: path) }
     }
 
-    /// What metrics see of a frame that they take.
+    /// Returns a frame as metrics see it: cropped, then reduced.
     package func picture(of frame: RGBImage, in path: String) throws -> RGBImage {
         let cropped = try frame.cropped(to: appliedCrop, of: path)
         guard let reduction else { return cropped }
@@ -113,7 +115,7 @@ package struct FrameView: Sendable, Equatable {
 }
 
 extension FrameView {
-    /// How a video's first frame shows frame `number` of a real video; nil for a set of images.
+    /// Compares a video's first frame with frame `number` of a reference video. Returns nil for a set of images.
     package func match(of video: String, to real: String, at number: Int, crop: FrameCrop?) throws
         -> WindowMatch?
     {

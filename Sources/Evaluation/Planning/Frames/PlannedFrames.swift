@@ -1,17 +1,18 @@
-/// The `FrameSelection` of every video of a plan. Plans in which all videos have the default have none.
+/// The `FrameSelection` of every video of a plan. A plan omits it if all videos have the default selection.
 package struct PlannedFrames: Sendable, Hashable, Codable {
-    /// By the position of the variant.
+    /// The selection of each variant, by its index.
     package var variants: [FrameSelection] = []
-    /// What applies to the reference set.
+    /// The selection that applies to the reference set.
     package var shared = FrameSelection()
     /// Frame rates from the column `fps` of a manifest, by `Address.key`.
     var rates: [String: Double] = [:]
-    /// The same for reference videos, by SHA-256 of the file.
+    /// Frame rates of reference videos from that column, by SHA-256 of the file.
     var referenceRates: [String: Double] = [:]
-    /// The pictures of the input images that have bars, by sample. Those bars belong to the scene that the models were given, so
-    /// `FrameCrop.auto` leaves the videos of these samples whole. nil for none, and without that crop.
+    /// The area between the bars of each input image that has bars, by sample. Those bars belong to the scene that the models
+    /// were given, so `FrameCrop.auto` leaves the videos of these samples whole. It is nil without such images or without that
+    /// crop.
     var inputPictures: [String: FrameCrop.Window]?
-    /// What `--protocol common` does to each video, by `Address.key`; nil without that protocol.
+    /// The change that `--protocol common` makes to each video, by `Address.key`. It is nil without that protocol.
     package var common: [String: CommonVideo]?
 
     private enum CodingKeys: String, CodingKey {
@@ -22,7 +23,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     struct Address: Sendable, Hashable {
         var variantIndex: Int
         var sample: String
-        /// nil for all seeds of a generated variant.
+        /// The seed, or nil for all seeds of a generated variant.
         var seed: Int?
 
         var key: String { "\(variantIndex) \(seed ?? 0) \(sample)" }
@@ -75,13 +76,13 @@ extension RunPlan {
         hashed.frames?.selection(of: .init(video)) ?? FrameSelection()
     }
 
-    /// What the scores of a metric depend on.
+    /// Returns only the parts of a video's selection that the scores of `metric` depend on.
     package func frameSelection(of video: RunVideo, for metric: MetricInfo) -> FrameSelection {
         hashed.frames?.selection(of: .init(video)).restricted(to: metric, reading: metric.readInputs)
             ?? FrameSelection()
     }
 
-    /// nil unless `--protocol common` covers the video.
+    /// Returns nil unless `--protocol common` covers the video.
     package func commonVideo(_ video: RunVideo) -> CommonVideo? {
         hashed.frames?.common?[PlannedFrames.Address(video).key]
     }

@@ -1,8 +1,9 @@
 import Benchmarks
 import Media
 
+/// Lists the cache keys of a plan's files, so that their features can be copied from other databases.
 extension ResolvedPlan {
-    /// The finished videos that the plan brings, as far as they can be read.
+    /// The readable finished videos of the plan.
     package var files: [ImportedModel.Video] {
         sources.flatMap { source -> [ImportedModel.Video] in
             guard case .files(let videos) = source.producer else { return [] }
@@ -10,7 +11,7 @@ extension ResolvedPlan {
         }
     }
 
-    /// Their SHA-256.
+    /// The SHA-256 of each of `files`.
     package var contents: [String] { files.map(\.sha256) }
 
     /// SHA-256 of the reference videos that are read as they are.
@@ -19,8 +20,8 @@ extension ResolvedPlan {
         return videos.filter { $0.clip == nil }.compactMap { try? FileHash.of($0.path) }
     }
 
-    /// What the features of finished videos, of their pairs and of the reference videos are cached under, each with the key of
-    /// what was found in its frames. A video with features is not decoded again, so its findings have to come along.
+    /// Maps the feature-cache key of each finished video, pair and reference video to the key of its `PictureFindings`. A video
+    /// with cached features is not decoded again, so its findings have to be copied with them.
     package var cachedContents: [String: String] {
         var found: [String: String] = [:]
         for content in contents + referenceContents {
@@ -55,7 +56,7 @@ extension ResolvedPlan {
 }
 
 extension PictureFindings {
-    /// What they are stored under.
+    /// Returns the key under which findings are stored.
     ///
     /// - Parameter content: `FrameView.content` of the video, or the hash of an input image.
     package static func key(of content: String) -> String { "picture \(content)" }

@@ -1,8 +1,8 @@
 import Benchmarks
 import Generators
 
-// Where the option `fps` of a plan goes. `NAME=RATE` replaces the rate that one model's files state. A rate without a name does
-// that for finished videos, but is a setting for generators, which their own settings may replace.
+// Applies the option `fps` of a plan. `NAME=RATE` replaces the rate that one model's files state. A rate without a name does
+// that for all finished videos. For generators it is a setting, which their own settings may override.
 
 private let rateName = FrameOptions.Option.fps.name
 
@@ -16,7 +16,7 @@ extension PlanValues {
 }
 
 extension RunConfiguration {
-    /// Call it when the generators, their settings and the folders are known.
+    /// Applies the value of `fps`. Call it after the generators, their settings and the folders are known.
     package mutating func applyFrameRate(checked values: PlanValues) {
         guard let given = values[rateName] else { return }
         let rates = [rateName: given].configuration.frames
@@ -32,7 +32,7 @@ extension RunConfiguration {
         settings.insert(setting, at: given.origin == .plan ? 0 : settings.count)
     }
 
-    /// The frame options of one model, without a rate that has reached it as a setting.
+    /// Returns the frame options of one variant. A rate that its generator has already received as a setting is removed.
     func frameSelection(of variant: Variant) -> FrameSelection {
         var selection = frames.selection(for: variant.optionNames)
         let hasSetting = variant.kind == .generated && settings.contains { $0.name == rateName }
@@ -46,6 +46,6 @@ extension RunConfiguration {
 }
 
 extension Variant {
-    /// What `NAME=VALUE` may call it. The name of a model stands for all its variants.
+    /// The names by which an option's `NAME=VALUE` can refer to this variant. The name of a model stands for all its variants.
     package var optionNames: [String] { [id, title, model].compactMap(\.self) }
 }

@@ -6,7 +6,7 @@ package struct VideoHeader: Sendable, Hashable, Codable {
     package var width: Int
     package var height: Int
     package var frames: Int?
-    /// nil for arrays and folders of frames.
+    /// The frame rate, or nil for arrays and folders of frames.
     var rate: Double?
 
     private enum CodingKeys: String, CodingKey { case width, height, frames, rate }
@@ -18,15 +18,16 @@ package struct VideoHeader: Sendable, Hashable, Codable {
         self.rate = rate
     }
 
-    /// Reads each file once; later commands find the answer in the store.
+    /// Reads headers and other facts about video files. Each fact is computed once; later commands find it in the database.
     struct Reader {
         private let makeDecoder: () throws -> GuardedDecoder?
-        /// Made when the first file is opened, because that creates the results folder.
+        /// The decoder is made only when the first file is opened, because making it creates the results folder.
         private lazy var decoder = Result(catching: makeDecoder)
 
         init(_ makeDecoder: @escaping () throws -> GuardedDecoder?) { self.makeDecoder = makeDecoder }
 
-        /// Without a length. nil for a file that cannot be read, which fails with its reason when it is scored.
+        /// Returns the size and rate, without the length. Returns nil for an unreadable file, whose error is reported when it
+        /// is scored.
         mutating func header(of path: String) throws -> VideoHeader? {
             var header = try fact("header", of: path) {
                 let found = try MediaDecoder().head(of: path).properties
@@ -37,7 +38,9 @@ package struct VideoHeader: Sendable, Hashable, Codable {
             return header
         }
 
-        /// - Parameter limit: a longer video may get this length.
+        /// Returns the header with the number of frames.
+        ///
+        /// - Parameter limit: counting may stop at this length.
         mutating func headerWithLength(of path: String, exactUpTo limit: Int = .max) throws -> VideoHeader? {
             guard var header = try header(of: path) else { return nil }
             header.frames = try length(of: path, exactUpTo: limit)
@@ -51,7 +54,7 @@ package struct VideoHeader: Sendable, Hashable, Codable {
             }
         }
 
-        /// What `FrameCrop.auto` keeps; nil for the whole frame. Cost: decodes the video.
+        /// Returns the area that `FrameCrop.auto` keeps, or nil for the whole frame. This decodes the video.
         mutating func picture(of path: String) throws -> FrameCrop.Window? {
             let findings = try fact("bars of video", of: path) { () -> PictureFindings in
                 let reader = try VideoReader(path: path)
@@ -62,9 +65,11 @@ package struct VideoHeader: Sendable, Hashable, Codable {
             return findings?.croppedTo
         }
 
+        /// Returns the cached fact `name` about a file, or computes it with `read`. Returns nil if the file cannot be read.
+        ///
         /// - Parameters:
-        ///   - other: SHA-256 of a second file that `read` decodes. A crash is then laid to the pair.
-        ///   - pair: names that pair as scoring does, so that a crash in either place is not repeated in the other.
+        ///   - other: SHA-256 of a second file that `read` decodes. A crash is then attributed to the pair.
+        ///   - pair: the key that scoring uses for that pair, so that a crash in either place is not repeated in the other.
         mutating func fact<Fact: Codable>(
             _ name: String, of path: String, beside other: String? = nil, as pair: String? = nil,
             read: () throws -> Fact

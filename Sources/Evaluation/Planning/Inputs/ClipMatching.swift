@@ -1,19 +1,19 @@
 import Benchmarks
 
-/// Gives each video of a test set the file of `--reference` that has its name, or that of its row or input image.
+/// Matches each video with the file of `--reference` that is named like the video, its prompt's row or its input image.
 struct ClipMatching {
     /// All videos of the test set.
     let keys: [PlannedVideoKey]
     private(set) var files: [PlannedVideoKey: Result<String, Reason>] = [:]
     private(set) var origins: [PlannedVideoKey: VideoRow.Origin] = [:]
-    /// All files, also those that no video has.
+    /// All files of `--reference`, including unmatched ones.
     let given: [String]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
-    /// About the moments that the videos' rows give.
+    /// The warnings about the moments (time ranges) that the videos' rows select.
     private(set) var warnings: [Note] = []
 
-    /// With all samples of a test set, so that a selection changes no pair.
+    /// Matches the files with samples. Pass all samples of the test set, so that selecting some of them changes no match.
     init(_ given: [Sample], with samples: [Sample], _ configuration: RunConfiguration) throws {
         var samples = samples
         // The moments of the test set's own videos say nothing about other files.
@@ -22,7 +22,7 @@ struct ClipMatching {
         try self.init(given, [group], configuration)
     }
 
-    /// With the videos of each model.
+    /// Matches the files with the finished videos of each model.
     init(_ given: [Sample], with table: VideoTable, _ configuration: RunConfiguration) throws {
         let groups = table.rows.grouped(by: \.model).map { rows in
             Group(keys: rows.map { PlannedVideoKey($0) }, videos: rows.map(\.found))
@@ -37,7 +37,7 @@ struct ClipMatching {
         for group in groups { try selectMoments(of: group) }
     }
 
-    /// A row's start also holds for the file that was matched with it, unless the row names a real video itself.
+    /// Applies each row's moment to the file that was matched with the row, unless the row names a reference video itself.
     private mutating func selectMoments(of group: Group) throws {
         var rows = zip(group.keys, group.videos).map { key, video in
             var row = video
@@ -58,7 +58,7 @@ struct ClipMatching {
         var videos: [Sample]
     }
 
-    /// The file that has a video's name, or why that cannot be told.
+    /// Returns the matching file of each video, or the reason why the match is ambiguous or has failed.
     private mutating func match(_ clips: [Sample], to groups: [Group], _ configuration: RunConfiguration)
         -> [PlannedVideoKey: Result<String, Reason>]
     {
@@ -118,11 +118,12 @@ struct ClipMatching {
 
     private struct Partner {
         var file: Int
-        /// It is as certain as the link that leads to it.
+        /// The origin of the link to the row or image. The match is only as certain as that link.
         var origin: VideoRow.Origin
     }
 
-    /// By video, the file that has exactly the name of its row or its input image; nil unless most have one.
+    /// Returns, for each video, the file that has exactly the name of its row or input image. Returns nil unless most videos
+    /// have one.
     private static func partners(ofSamplesIn group: Group, among files: [SampleMatching.Name]) -> [Partner?]?
     {
         for link in [VideoRow.Link.prompt, .image]

@@ -5,10 +5,10 @@ import Hashing
 import Media
 import Metrics
 
-/// What `--reference` names: videos, or files with their statistics.
+/// The reference videos, or the files with their statistics, that `--reference` names.
 package struct GivenReferences {
     private(set) var source = ReferenceSource.none
-    /// nil without the option.
+    /// The description that the plan stores. It is nil without the option.
     private(set) var planned: PlannedReference?
     private(set) var videos: [Sample] = []
 
@@ -41,7 +41,7 @@ package struct GivenReferences {
             hash: Self.hash(of: files), paths: paths, counts: counts)
     }
 
-    /// The order of a manifest's lines changes no value.
+    /// Sorts the references by id, so that the order of a manifest's lines changes no value.
     private static func ordered(_ references: VideoSet) -> [Sample] {
         references.samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
     }
@@ -59,7 +59,7 @@ package struct GivenReferences {
         paths.count == 1 ? try FileHash.of(paths[0]) : hash(of: paths)
     }
 
-    /// Files that cannot be read fail by themselves, when they are read.
+    /// Returns one hash for all the files. An unreadable file is no error here; it fails when it is decoded.
     static func hash(of videos: [String]) -> String {
         SHA256.hex(of: videos.map { (try? FileHash.of($0)) ?? "-" }.joined(separator: "\n").utf8)
     }

@@ -2,7 +2,7 @@ import Analysis
 import Benchmarks
 import Metrics
 
-/// A name in `--metrics` that is no group. One such as `fvd` stands for several forms of a metric.
+/// A name in `--metrics` that is not a group, with the metric ids that it stands for. `fvd`, for example, stands for several.
 struct NamedMetric: Sendable {
     var name: String
     var ids: [String]
@@ -10,9 +10,9 @@ struct NamedMetric: Sendable {
 
 /// A metric that the user has named, and that no sample of a test set can have.
 package struct ImpossibleMetric: Sendable {
-    /// As the user wrote it.
+    /// The name as the user wrote it.
     package var name: String
-    /// What is missing, with the option that supplies it if there is one.
+    /// The missing input, with the option that supplies it if there is one.
     var reason: String
 
     var error: RunnerError {
@@ -25,7 +25,9 @@ package struct ImpossibleMetric: Sendable {
 }
 
 extension [ResolvedPlan] {
-    /// - Throws: `RunnerError.option` for a metric that none of the test sets which name it can have.
+    /// Checks that each named metric can be computed on at least one of the test sets that name it.
+    ///
+    /// - Throws: `RunnerError.option` otherwise.
     package func requireNamedMetrics() throws {
         let possible = flatMap { resolved in
             resolved.namedMetrics.map(\.name).filter { name in
@@ -73,7 +75,8 @@ extension ResolvedPlan {
         return testSet.finished == nil ? first?.descriptionForTestSet : first?.description
     }
 
-    /// Only videos that are still to be generated have a length and size that is known for all of them.
+    /// Returns why all videos will be too short or too small for a metric, or nil. This is known only if all models declare
+    /// their size.
     private func shortcomingOfAllVideos(for info: MetricInfo) -> String? {
         guard let metric = try? MetricRegistry.metric(info.id) else { return nil }
         let models = sources.filter { $0.variant.kind != .reference }

@@ -5,17 +5,18 @@ import Metrics
 import Samples
 import Tensor
 
-/// What became of the default metrics of the user's own files.
+/// Records how the default metrics were adjusted for a test set of the user's own files.
 package struct DefaultMetrics: Sendable, Hashable, Codable {
     /// Ids of the main metrics that the test set's definition does not list, such as FVD. Nobody has asked for them, so they decide
     /// no exit code.
     package var added: [String] = []
-    /// Ids of those without any value. One note names them all.
+    /// The ids of the default metrics that get no value. One note names them all.
     package var leftOut: [String] = []
 
     private enum CodingKeys: String, CodingKey { case added, leftOut }
 }
 
+/// Chooses the metrics of a plan, and leaves out the optional ones that its inputs cannot support.
 extension PlanResolver {
     /// A plan that lacks only its metrics.
     struct Draft {
@@ -23,11 +24,13 @@ extension PlanResolver {
         var complete: ([any Metric]) throws -> ResolvedPlan
     }
 
+    /// A metric that is left out, with the reason.
     private struct Omission {
         var metric: MetricInfo
         var reason: String
     }
 
+    /// A resolved plan, and the metrics that were left out of it.
     private struct SupportedRun {
         var resolved: ResolvedPlan
         var omissions: [Omission]
@@ -96,7 +99,7 @@ extension PlanResolver {
         return try planSupported(metrics, optional: optional, draft).withNote
     }
 
-    /// Each optional metric is left out for its own obstacle, and takes no other with it.
+    /// Plans all metrics except the optional ones that cannot be computed. Each is judged separately.
     private func planSupported(_ all: [any Metric], optional: [any Metric], _ draft: Draft) throws
         -> SupportedRun
     {
@@ -168,7 +171,8 @@ extension PlanResolver {
         return nil
     }
 
-    /// These stay in the plan, because programs expect their keys.
+    /// Returns the metrics for which every sample lacks the same input. They stay in the plan, because scripts expect their
+    /// keys.
     private static func emptyColumns(of resolved: ResolvedPlan) -> [Omission] {
         let plan = resolved.plan
         return plan.metrics.compactMap { metric in

@@ -5,13 +5,14 @@ import Hashing
 import Media
 import Metrics
 
+/// Inspects the image files of a plan: whether those next to videos are inputs or previews, and whether they are transparent.
 extension PlanResolver {
-    /// Decides once for all whether the pictures beside the videos are input images. Those that are called so are; of pictures with
-    /// nothing but the videos' names, one that was made from its video makes all of them previews.
+    /// Decides whether the images in the videos' folders are input images. Images that are named as first frames always are.
+    /// Images that merely share a video's name all count as previews, and are dropped, if one of them was made from its video.
     ///
     /// How much a picture resembles the first frame decides nothing: that would leave out the most faithful videos.
     ///
-    /// - Returns: what was decided, in words.
+    /// - Returns: a note that explains the decision, if there are such images.
     func settlePictures(
         of selection: inout [NumberedSample], _ task: RunConfiguration.Task, in testSet: any TestSet
     ) throws -> [String] {

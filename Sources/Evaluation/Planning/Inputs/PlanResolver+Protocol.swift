@@ -5,8 +5,8 @@ import Tensor
 
 // Brings finished videos to one size, length and frame rate.
 extension PlanResolver {
-    /// Gives the models of folders and manifests the converted copies of their selected videos. A video that cannot be converted is
-    /// missing. In a dry run, the originals stand for their copies.
+    /// Replaces the selected videos of folders and manifests with converted copies. A video that cannot be converted counts as
+    /// missing. A dry run converts nothing and uses the originals.
     func convert(_ sources: inout RunSources, toProtocol name: String?) throws {
         guard let name, name != Variant.nativeProtocol, name != FrameReduction.protocolName else { return }
         let rule = try ComparisonProtocol.named(name)

@@ -46,7 +46,7 @@ extension PlanResolver {
         return sources
     }
 
-    /// nil unless the folder has an experiment.
+    /// Returns advice on adding metrics if `folder` is a results folder, and otherwise nil.
     private func advice(toAddMetricsTo folder: String, _ configuration: RunConfiguration) -> String? {
         guard let plan = host.lastPlan(inResults: folder), var command = plan.invocation.request
         else { return nil }
@@ -63,10 +63,12 @@ extension PlanResolver {
 
     private struct CheckedVideos {
         var videos: FinishedVideos
-        /// Whether numbers that looked like seeds tell samples apart.
+        /// Whether the first frames show that numbers in the names, which were taken for seeds, belong to different samples.
         var refutesSeeds: Bool
     }
 
+    /// Checks the matching by names against the first frames of the videos.
+    ///
     /// - Parameter clips: nil unless a metric compares each video with its reference video.
     /// - Throws: `TestSetError.unmatched` if a score would depend on a contradicted guess.
     private func check(
@@ -136,7 +138,8 @@ extension PlanResolver {
         return CheckedVideos(videos: videos, refutesSeeds: check.refutesSeeds)
     }
 
-    /// How to repeat a command with a corrected table, which takes the place of the videos and of what was matched with them.
+    /// Returns advice on repeating the command with a corrected table, which replaces the videos and the files matched with
+    /// them.
     private static func advice(toUse table: String, in configuration: RunConfiguration, hasReferences: Bool)
         -> String
     {

@@ -61,7 +61,7 @@ extension PlanResolver {
         return sources
     }
 
-    /// A clip that is there as a video and as an image must not count as two independent samples.
+    /// Puts an image and the video that starts with it into one group, so that they do not count as independent samples.
     ///
     /// - Throws: `TestSetError.question` unless the user has asked for both, with a pattern, a table or their prompts.
     private func relateRepeatedClips(
@@ -92,7 +92,8 @@ extension PlanResolver {
             .routine("\(count) the first frame of a video in the test set; the two count as related samples"))
     }
 
-    /// How an earlier version named these samples in the same results folder; nil if it has today's ids, or none.
+    /// Returns the former naming scheme that the stored samples use. Returns nil if they have the current ids, or none are
+    /// stored.
     private func storedNaming(of samples: [Sample]) throws -> VideoRow.FormerNaming? {
         guard samples.contains(where: { !$0.row.formerIDs.isEmpty }) else { return nil }
         let stored = Set(try host.storedSamples().map(\.id))
@@ -104,7 +105,8 @@ extension PlanResolver {
         }
     }
 
-    /// A seed follows from the sample's id, so a renamed file or folder gets other videos and scores.
+    /// Returns a warning if stored samples now have other ids. Seeds derive from ids, so a renamed file gets other videos and
+    /// scores.
     func warningAboutRenamed(_ samples: [SampleRecord], of testSet: any TestSet) throws -> String? {
         guard testSet.definition.source == .user else { return nil }
         let stored = try host.storedSamples()
@@ -121,8 +123,8 @@ extension PlanResolver {
             + "Renamed samples get new seeds, and so other videos and scores; to keep them, give the old ids in a manifest"
     }
 
-    /// The test set's hash covers all its files. Shards that start together take them in different orders, and find each other's
-    /// digests in the journal.
+    /// Hashes all files of the test set, as its own hash needs them. The order is random, so shards that start together hash
+    /// different files and find each other's digests in the journal.
     private static func hashFiles(of testSet: any TestSet) {
         let files = Set(testSet.samples.flatMap { [$0.image, $0.video, $0.reference] }.compactMap(\.self))
         _ = PlanningProgress.map(files.shuffled(), "hashing file") { try? FileHash.of($0) }
@@ -147,7 +149,7 @@ extension PlanResolver {
         return contents(files.values) == contents(given.videos.compactMap(\.video)) ? files : [:]
     }
 
-    /// Reads first frames while the plan is made.
+    /// Returns a function that reads a sample's input image, with protection against decoder crashes if it comes from a video.
     private func firstFrames(of samples: [Sample], in testSet: any TestSet) throws -> (Sample) throws ->
         RGBImage
     {
@@ -158,9 +160,9 @@ extension PlanResolver {
         return { try decoder.firstFrame(of: $0, in: testSet) }
     }
 
-    /// The folders and manifests of a plan with a test set.
+    /// Reads the finished videos in the plan's folders and manifests, and matches them with the test set's samples.
     ///
-    /// - Throws: `TestSetError.unmatched` with a corrected table, if the first frames know better than the names.
+    /// - Throws: `TestSetError.unmatched` with a corrected table, if the first frames contradict the names.
     private func folders(
         _ configuration: RunConfiguration, of selection: SampleSelection, in testSet: any TestSet,
         _ patterns: InputOptions
@@ -238,8 +240,10 @@ extension PlanResolver {
         return finished
     }
 
-    /// Throws: `TestSetError` for a variant of another test set, `RunnerError.otherSamples`, `.changedSystem` naming every video that
-    /// is gone or is not the one that was imported.
+    /// Reads the files of imported models, and checks that they still fit the test set and their videos.
+    ///
+    /// - Throws: `TestSetError` for a model of another test set, `RunnerError.otherSamples`, or `RunnerError.changedModel`,
+    ///   which lists the missing and changed videos.
     private func importedModels(_ files: [String], testSet: any TestSet) throws -> [ImportedModel] {
         guard !files.isEmpty else { return [] }
         let hash = try testSet.hash
@@ -274,6 +278,6 @@ extension TestSetDefinition {
             || source == .dataset && (clipStride != nil || Self.datasetsOfPaper.contains(id))
     }
 
-    /// Their first versions have no `clipStride`, and prescribe the first frames.
+    /// The datasets of the ConsistI2V paper. Their first versions have no `clipStride`, and prescribe the first frames.
     static let datasetsOfPaper = ["ucf-101", "msr-vtt"]
 }

@@ -7,7 +7,7 @@ import Metrics
 /// A metric whose values come from a table of scores.
 package struct RatedMetric: Metric {
     package let descriptor: MetricDescriptor
-    /// As the table spells it.
+    /// The name as the table spells it.
     package let name: String
     let table: Ratings
 
@@ -17,6 +17,8 @@ package struct RatedMetric: Metric {
             && !["yaml", "yml"].contains(name.fileEnding)
     }
 
+    /// Returns a metric for each one that the table has.
+    ///
     /// - Parameter lower: the names of metrics in which lower values are better.
     /// - Throws: `TestSetError` for names that would give one id.
     package static func all(in table: Ratings, lower: [String]) throws -> [RatedMetric] {
@@ -63,7 +65,7 @@ extension [RatedMetric] {
     }
 }
 
-/// What the tables of scores say of the videos of a plan.
+/// The values from tables of scores, matched with the videos of a plan.
 package struct PlannedRatings: Sendable {
     private struct Key: Hashable {
         var variantIndex: Int
@@ -103,7 +105,7 @@ package struct PlannedRatings: Sendable {
         }
     }
 
-    /// One for each judge and metric.
+    /// Returns a video's entries, one for each rater and metric.
     package func entries(of video: RunVideo) -> [ScoreTable.Entry] {
         entries[Key(variantIndex: video.variantIndex, sample: video.sample, seed: video.seed)] ?? []
     }

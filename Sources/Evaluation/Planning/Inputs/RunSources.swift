@@ -5,25 +5,25 @@ import Media
 
 /// The samples, videos and references of a run, once their names are matched and their first frames checked.
 ///
-/// There is one reader for a test set with its models, and one for videos without a test set. Released ids and seeds come from
-/// their ways of matching names. Everything after them is the same for all commands.
+/// There are two ways to read them: from a test set with its models, and from videos without a test set. Released ids and seeds
+/// depend on how each of these matches names. All later steps are the same for all commands.
 struct RunSources {
     let testSet: any TestSet
     var selection: SampleSelection
-    /// Those of the metrics.
+    /// The weights of the metrics.
     let weights: String
     var finished: FinishedVideos
     let references: GivenReferences
     let matching: ClipMatching
     /// The user's files, of which those of the selected samples count as used.
     var files: FileCounts?
-    /// What was guessed while matching, to tell before the run.
+    /// The guesses made while matching, which are shown before the run.
     var notes: [Note] = []
-    /// What is wrong with the test set.
+    /// The problems of the test set.
     var warnings: [String] = []
-    /// Replaces what `files` says about single matches.
+    /// The summary of the matching, which replaces the explanations in `files`.
     var matchSummary: [String]?
-    /// By sample, for samples that are related to others.
+    /// The group of each sample that is related to others, by sample id.
     var groups: [String: String]
     var generators: VariantPlanner?
     /// Reads the image that a sample's videos are made from; nil without a test set.
@@ -41,16 +41,16 @@ struct RunSources {
     }
 }
 
-/// The videos that came finished, from folders, manifests or imports.
+/// The existing videos that a plan scores, from folders, manifests or imports.
 struct FinishedVideos {
     var models: [PlannedVariant] = []
-    /// Every file beside a test set, also one that is excluded or has no sample.
+    /// Every file that was given in addition to a test set, including those that are excluded or have no sample.
     var listed: [Sample] = []
-    /// Of all samples, so that a selection changes no evidence.
+    /// The videos of all samples. Checks use these, so that their results do not depend on the selection.
     var all: [VideoTable.Row] = []
-    /// Of the selected samples, with what their first frames have confirmed.
+    /// The videos of the selected samples, with the matches that their first frames have confirmed.
     var selected = VideoTable([])
-    /// How they were matched and checked, in words.
+    /// The lines that tell the user how the videos were matched and checked.
     var summary: [String] = []
 
     mutating func append(_ other: FinishedVideos) {
@@ -80,7 +80,7 @@ extension PlanResolver {
         return found
     }
 
-    /// Names the models none of whose finished videos starts from its input image, unless their videos are only mixed up.
+    /// Returns a warning for each model none of whose videos starts from its input image, unless the videos are only misnamed.
     private func notesOnMissedInputs(in sources: RunSources, _ configuration: RunConfiguration) throws
         -> [Note]
     {
@@ -95,7 +95,7 @@ extension PlanResolver {
         return missing.map { .missedInputs(ofVariant: $0[0].model).at(.warning) }
     }
 
-    /// Reads first frames with the user's crop and offset.
+    /// Returns a reader of first frames that applies the user's crop and offset.
     func reader(of rows: [VideoTable.Row], _ configuration: RunConfiguration, showsProgress: Bool = true)
         throws
         -> TableCheck.Reader
@@ -121,7 +121,7 @@ extension PlanResolver {
 }
 
 extension Note {
-    /// The first page states it, so tables need no footnote.
+    /// The note that a model's videos miss their input images. The report's first page states it, so tables get no footnote.
     package static func missedInputs(ofVariant id: String) -> Note {
         let text = ScoreFact.Kind.missedInputs.text(owners: id == Variant.unnamed ? "" : " of \(id)")
         return .fact(ScoreFact(.missedInputs, variants: [id], metrics: [], note: text))

@@ -7,17 +7,17 @@ import Metrics
 struct SampleSelection {
     var metrics: [any Metric]
     var numberedSamples: [PlanResolver.NumberedSample]
-    /// What was decided about samples and input images.
+    /// The notes on decisions about samples and input images.
     var notes: [Note] = []
     var stopping: StoppingPlanner?
-    /// nil unless `--limit` or `--skip` leaves samples out.
+    /// The fact that only some samples are used. It is nil unless `--limit` or `--skip` leaves samples out.
     var subset: ScoreFact.Kind?
     /// The metrics that the user has asked for by their own names, and not as members of a group.
     var namedMetrics: [NamedMetric] = []
 
     var samples: [Sample] { numberedSamples.map(\.sample) }
 
-    /// What the metrics need of each video's own sample.
+    /// The inputs that the metrics read from each video's own sample, such as its prompt or image.
     var partners: Set<MetricInput> {
         Set(metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
     }

@@ -3,7 +3,7 @@
 /// Upper ends lie far above real use, and keep arithmetic from overflowing. Generators declare the ranges of their own options,
 /// `PlanOption` those that plans have too, and `FrameOptions` those that select frames.
 package enum NumericOption {
-    /// By the option's name. One that means something else in some command is listed with that command's name too.
+    /// The range of each option, by its name. A key with a command, such as `render --frames`, applies only to that command.
     private static let ranges: [String: PlanOption.Kind] = [
         "--array": .integer(1...100_000),
         "--checks": .integer(0...1_000),
@@ -22,7 +22,7 @@ package enum NumericOption {
         "validate --frame-stride": .integer(1...1_000),
     ]
 
-    /// What is wrong with a value; nil if it is in range, if the option has none, or if it is no number.
+    /// Returns the error message for a value that is out of range. Returns nil otherwise, also if the value is not a number.
     package static func problem(with text: String, of option: String, in command: String) -> String? {
         let expected: String
         let shared = PlanOption.all.first { "--\($0.name)" == option }

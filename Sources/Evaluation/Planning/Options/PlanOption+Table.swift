@@ -4,8 +4,9 @@ import Generators
 import Media
 import Tensor
 
+/// The table of all options that commands and plan files share.
 extension PlanOption {
-    /// In the order in which they are applied and recorded.
+    /// All options, in the order in which they are applied and recorded.
     package static let all = inputs + work + matching + frames + verdicts + computing
 
     /// These are also settings of models, so a plan may vary them like those under `options`.
@@ -13,7 +14,7 @@ extension PlanOption {
 
     private static let columnRoles = ColumnRole.allCases.map(\.rawValue).joined(separator: ", ")
 
-    /// An alias in the plan does not replace `--column`.
+    /// Assigns a column to a role for `key-column` or `prompt-column`. A value from the plan does not override `--column`.
     private static func state(_ role: ColumnRole, _ value: PlanValue, in run: inout RunConfiguration) {
         if value.origin != .plan || run.input.columns[role] == nil { run.input.columns[role] = value.text }
     }
@@ -277,7 +278,7 @@ extension PlanOption {
         ) { value, run in run.untilDecided = value.texts },
     ]
 
-    /// Commands parse it themselves, because some take only one device.
+    /// The option `device`. Commands parse it themselves, because some take only one device.
     package static let device = PlanOption(
         "device", .text, .device, affectsResults: false,
         help: "cuda:1 is the second GPU; several GPUs share the videos. GPUs are experimental."

@@ -14,7 +14,7 @@ package struct PlanOption: Sendable {
         case list(ListForm)
     }
 
-    /// How the command line has a list.
+    /// The ways to write a list on the command line.
     package enum ListForm: Sendable {
         /// `--categories a,b`
         case commas
@@ -32,7 +32,7 @@ package struct PlanOption: Sendable {
         case files, prompts, images, device, arithmetic
     }
 
-    /// Which values are paths. Those of a plan are relative to its file.
+    /// The rule for which values of an option are paths. Paths in a plan are relative to its file.
     package enum Paths: Sendable {
         case all
         /// All but these words. A path without fields or wildcards has to exist.
@@ -40,7 +40,7 @@ package struct PlanOption: Sendable {
         case weights
     }
 
-    /// What an effect throws for a value that it cannot read.
+    /// The error that an `Effect` throws for a value that it cannot read.
     package struct InvalidValue: Error {
         package let problem: String
     }
@@ -53,7 +53,8 @@ package struct PlanOption: Sendable {
     /// Whether each test set of a plan may have its own value.
     package let isOfTestSet: Bool
     package let paths: Paths?
-    /// False if it only says how the work is done.
+    /// Whether the option can change results. It is false for options such as `workers`, which only affect how the work is
+    /// done.
     package let affectsResults: Bool
     package let valueName: String?
     package let help: String
@@ -77,7 +78,7 @@ package struct PlanOption: Sendable {
         valueName = value
     }
 
-    /// What is wrong with a value of the right type; nil if nothing is.
+    /// Returns the problem with a value of the right type, or nil if the value is valid.
     package func problem(with value: PlanValue) -> String? {
         if case .choice(let words) = kind, !words.contains(value.text) {
             return "expected one of \(words.joined(separator: ", ")), found “\(value.text)”"
@@ -95,7 +96,7 @@ package struct PlanOption: Sendable {
         }
     }
 
-    /// What gives it this value on the command line.
+    /// Returns the command-line options that give this option the value.
     package func options(for value: PlanValue) -> [RecordedCommand.Option] {
         switch kind {
         case .flag: [.init(flag)]
@@ -107,6 +108,6 @@ package struct PlanOption: Sendable {
 }
 
 extension FrameOptions.Option {
-    /// That of its `PlanOption`.
+    /// The name of the corresponding `PlanOption`.
     package var name: String { rawValue.replacing("_", with: "-") }
 }

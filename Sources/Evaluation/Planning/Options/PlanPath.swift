@@ -1,7 +1,7 @@
 import Files
 import Foundation
 
-/// Paths as plans and other YAML files write them.
+/// Expands the paths in plans and other YAML files.
 package enum PlanPath {
     /// The full path for one that is relative to a folder. Unless a file has this very name, `~` and environment variables such
     /// as `$DATA` or `${DATA}` are replaced.

@@ -4,7 +4,7 @@ import Generators
 package struct PlanValue: Sendable, Equatable {
     package struct Entry: Sendable, Equatable {
         package var value: OptionValue
-        /// In the plan, or `PlanFileProblem.commandLine`.
+        /// The line in the plan file, or `PlanFileProblem.commandLine`.
         package var line: Int
 
         package init(_ value: OptionValue, line: Int = PlanFileProblem.commandLine) {
@@ -13,10 +13,10 @@ package struct PlanValue: Sendable, Equatable {
         }
     }
 
-    /// At least one. Only a list has several.
+    /// There is at least one entry, and only a list has several.
     package private(set) var entries: [Entry]
 
-    /// nil without entries: the option is then not given.
+    /// Returns nil if there are no entries, which means that the option is not given.
     package init?(_ entries: [Entry]) {
         guard !entries.isEmpty else { return nil }
         self.entries = entries
@@ -42,11 +42,11 @@ package struct PlanValue: Sendable, Equatable {
     }
 }
 
-/// By the names of the `PlanOption`s. A flag is absent unless it is set.
+/// The values of options, by `PlanOption.name`. A flag is absent unless it is set.
 package typealias PlanValues = [String: PlanValue]
 
 extension PlanValues {
-    /// The same on the command line.
+    /// The command-line options that give these values.
     package var options: [RecordedCommand.Option] {
         PlanOption.all.flatMap { option in self[option.name].map(option.options(for:)) ?? [] }
     }
@@ -60,7 +60,7 @@ extension PlanValues {
         stronger.reduce(self) { merged, values in merged.merging(values) { _, new in new } }
     }
 
-    /// The defaults with these values, which have to be checked already.
+    /// The default configuration with these values applied. They must already have been checked.
     package var configuration: RunConfiguration {
         var configuration = RunConfiguration(.generate(testSet: "", files: nil))
         configuration.apply(checked: self)
@@ -69,7 +69,9 @@ extension PlanValues {
 }
 
 extension RunConfiguration {
-    /// - Parameter values: in which `PlanOption.problem` finds nothing.
+    /// Applies the values of options.
+    ///
+    /// - Parameter values: values for which `PlanOption.problem` returns nil.
     package mutating func apply(checked values: PlanValues) {
         for option in PlanOption.all {
             guard let value = values[option.name] else { continue }

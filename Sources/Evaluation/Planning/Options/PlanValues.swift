@@ -3,8 +3,10 @@ import Generators
 import Workers
 import Yams
 
+/// Converts the YAML nodes of plans and settings files to the values of options.
 extension OptionValue {
-    /// A list becomes a text such as `[7, 8, 9]`. nil for anything below the values of a table, and for a table in a list.
+    /// Converts a node. A list becomes a text such as `[7, 8, 9]`. Returns nil for a mapping with nested values or inside a
+    /// list.
     package init?(_ node: Node, in folder: String) {
         switch node {
         case .scalar(let scalar): self.init(scalar, in: folder)
@@ -22,7 +24,8 @@ extension OptionValue {
         }
     }
 
-    /// What stands in quotes is text. A path with a slash that leads from the settings' folder to a file becomes a full one.
+    /// Converts a scalar. A quoted one is always text. One with a slash that names an existing file, relative to `folder`,
+    /// becomes a full path.
     package init(_ scalar: Node.Scalar, in folder: String) {
         let path = PlanPath.full(scalar.string, in: folder)
         if scalar.string.contains("/"), FileManager.default.fileExists(atPath: path) {
@@ -34,12 +37,12 @@ extension OptionValue {
 }
 
 extension Node.Scalar {
-    /// Written without quotes, so that it may stand for a number or a truth value.
+    /// Whether the scalar is written without quotes, so that it may stand for a number or a Boolean.
     package var isPlain: Bool { style == .plain || style == .any }
 
     package var isNull: Bool { isPlain && ["", "~", "null", "Null", "NULL"].contains(string) }
 
-    /// `null` or `~`. Nothing at all after a key is more likely a slip.
+    /// Whether the scalar is an explicit `null` or `~`. An empty value after a key is more likely a mistake.
     package var isWrittenNull: Bool { isNull && !string.isEmpty }
 
     package var flag: Bool? { OptionValue.truthValue(of: string) }
@@ -57,7 +60,7 @@ extension Node {
         }
     }
 
-    /// What stands there, in words.
+    /// A description of the node for error messages, such as `a list`.
     package var kind: String {
         switch self {
         case .scalar(let scalar): scalar.isNull ? "nothing" : "“\(scalar.string)”"

@@ -3,9 +3,9 @@ import Metrics
 
 /// The options of a run that change its report, but none of its videos or scores.
 package struct ReportSettings: Sendable, Hashable, Codable {
-    /// nil for the automatic ones.
+    /// The equivalence margins, or nil for the automatic ones.
     package var margins: Margins?
-    /// nil for none.
+    /// The differences between models that `--allow` permits, or nil for none.
     package var allowed: Allowances?
     /// Whether published results are left out even on the paper's own test sets.
     package var omitsPublished = false

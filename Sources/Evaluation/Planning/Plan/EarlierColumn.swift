@@ -1,6 +1,8 @@
 import Analysis
 
-/// What a metric was computed with, if another command has computed it. Only plans of migrated databases have such metrics.
+/// The inputs and stopping rule of a metric whose scores were carried over from another command. A column is a metric here.
+///
+/// Only plans in migrated databases have such metrics; new plans never do.
 package struct EarlierColumn: Sendable, Hashable, Codable {
     package struct Stopping: Sendable, Hashable, Codable {
         package var rule: StoppingRule
@@ -17,11 +19,11 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey { case variantIndex = "system" }
     }
 
-    /// By sample: the prompts, images and labels that only that command had.
+    /// The prompts, images and labels that only the other command had, by sample id.
     package var inputs: [String: VideoInputs]
-    /// nil unless that command stopped early. The column then needs a sequential test.
+    /// The other command's stopping rule, if it stopped early. The metric then needs a sequential test.
     package var stopping: Stopping?
-    /// For each variant; nil for one without scores.
+    /// The origin of each variant's scores, or nil for a variant without any.
     package var origins: [Origin?]?
 
     private enum CodingKeys: String, CodingKey { case inputs, stopping, origins }

@@ -1,9 +1,10 @@
 import Analysis
 import Hashing
 
+/// Computes the hash that decides whether two plans are the same run.
 extension RunPlan.Hashed {
-    /// What the hash is computed from. Whether weights are on this machine today is not among it, so a run can be completed once
-    /// its weights have arrived.
+    /// The values that the hash is computed from. They do not include whether weights are on this machine, so a run can be
+    /// completed after its weights have arrived.
     private struct Essence: Codable {
         var testSet: String
         var selection: [String]
@@ -82,6 +83,6 @@ extension RunPlan.Hashed {
         return isUnused ? nil : reference
     }
 
-    /// A dataset without a published cut gets the numbers that its folder would get.
+    /// Whether the test set is a dataset without published reference clips. It then gets the same numbers as its folder would.
     package var isDatasetLikeFolder: Bool { !testSet.areUserFiles && cuts != nil && files == nil }
 }

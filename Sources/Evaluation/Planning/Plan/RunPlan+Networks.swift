@@ -4,10 +4,11 @@ import Hashing
 import Metrics
 import Tensor
 
+/// Derives the identity and the arithmetic of a plan's metrics from their networks.
 extension RunPlan.Hashed {
     var scoringArithmetic: String { metricArithmetic ?? arithmetic }
 
-    /// That of the metrics, where `arithmetic` does not imply it: videos in int16 can be scored in fp32 or in int16.
+    /// The arithmetic of the metrics, if `arithmetic` does not imply it: videos in int16 can be scored in fp32 or in int16.
     package var chosenMetricArithmetic: String? {
         arithmetic == Precision.int16.rawValue ? metricArithmetic : nil
     }
@@ -81,7 +82,8 @@ extension RunPlan {
             && !differsInArithmetic
     }
 
-    /// What all generated variants compute in, if the full-size models have been removed from the plan; otherwise nil.
+    /// The arithmetic of the generated variants if all of them have their own, as when the full-size models have been removed
+    /// from the plan. Otherwise it is nil.
     package var arithmeticOfSmallModels: String? {
         let generated = variants.filter { $0.kind == .generated }
         return generated.allSatisfy { $0.arithmetic != nil } ? generated.first?.arithmetic : nil

@@ -75,7 +75,7 @@ extension RunPlan {
         set { inputs.promptSource = newValue }
     }
 
-    /// What identifies the real clip of each sample, for metrics of pairs.
+    /// The identity of each sample's reference clip, for paired metrics.
     package var realClips: [String: String]? {
         get { inputs.realClips }
         set { inputs.realClips = newValue }

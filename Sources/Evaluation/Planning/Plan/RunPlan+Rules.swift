@@ -3,8 +3,9 @@ import Benchmarks
 import Generators
 import Metrics
 
+/// Answers questions about a plan, such as which inputs a sample lacks for a metric.
 extension RunPlan {
-    /// What planning has found. The terminal shows all but the details before the first video.
+    /// The notes from planning. The terminal shows all but the details before the first video.
     package var notes: [Note] {
         guard testSet.isSuperseded else { return findings.notes }
         let superseded =
@@ -16,7 +17,7 @@ extension RunPlan {
 
     package func noteTexts(at level: Note.Level) -> [String] { notes.filter { $0.level == level }.texts }
 
-    /// The command of a report must not suggest a setting that no video has.
+    /// Removes an option from the recorded command, which must not suggest a setting that no video has.
     mutating func removeFromCommand(_ option: GivenSetting) {
         guard !option.isForCustomModels, var request = invocation.request else { return }
         request.remove("--\(option.name)")
@@ -24,7 +25,7 @@ extension RunPlan {
         command = request.text
     }
 
-    /// What lists of runs call the test set: its name in a sweep, the name of a custom one, or the test set's id.
+    /// The name of the test set in lists of runs: its name in a sweep, the name of a custom one, or its id.
     package var testSetName: String { invocation.reportFolder ?? testSet.dataName ?? testSet.id }
 
     /// Total number of videos.
@@ -44,7 +45,7 @@ extension RunPlan {
         variants[variantIndex].generator?.settings[Variant.nameSetting] ?? Variant.unnamed
     }
 
-    /// What a sample lacks for a metric; nil where it has everything, as far as that can be told without its files.
+    /// Returns the reason why a metric cannot score a sample, or nil if no reason is known without reading its files.
     ///
     /// - Parameter video: one of its videos, which may have inputs of its own.
     package func lack(of metric: MetricInfo, on sample: SampleRecord, video: RunVideo? = nil) -> Reason? {
@@ -68,7 +69,8 @@ extension RunPlan {
         return (gaps[""] ?? video.flatMap { gaps[key(of: $0).video] }).flatMap { Reason(parts: $0) }
     }
 
-    /// A video with a generated first frame has nothing to do with its sample's input image or reference video.
+    /// Returns a reason if the metric needs the sample's image or reference video, but the video starts from a generated first
+    /// frame.
     ///
     /// - Parameter video: nil asks about the videos of all variants.
     private func lackOfCounterpart(for metric: MetricInfo, video: RunVideo?) -> Reason? {
@@ -81,7 +83,7 @@ extension RunPlan {
         return .other("the video starts from a generated first frame, not from the sample's image or video")
     }
 
-    /// A metric that every sample skips does not miss its weights, unless it was asked for by its own name.
+    /// Clears `unavailable` for the metrics that every sample skips anyway, unless the user has named them.
     ///
     /// - Parameter asked: names of metrics and groups.
     mutating func waiveWeights(unusedBy samples: [SampleRecord], asked: [String]) {
@@ -94,12 +96,12 @@ extension RunPlan {
 }
 
 extension MetricInfo {
-    /// What the metric reads beside the video. Where a plan does not say, its descriptor does.
+    /// The inputs that the metric needs in addition to the video. They come from its descriptor if the plan does not list them.
     package var neededInputs: [MetricInput] {
         inputs ?? (try? MetricRegistry.metric(id).descriptor.inputs) ?? []
     }
 
-    /// What its scores depend on beside the video. A custom metric gets prompt and image whether it asks for them or not.
+    /// The inputs that its scores depend on. A custom metric always gets the prompt and the image.
     package var readInputs: [MetricInput] { program == nil ? neededInputs : [.prompt, .firstFrame] }
 }
 

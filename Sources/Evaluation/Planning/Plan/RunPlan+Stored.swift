@@ -2,6 +2,7 @@ import Analysis
 import Foundation
 import Metrics
 
+/// Encodes and decodes the four parts of a plan as one flat JSON object.
 extension RunPlan {
     public init(from decoder: any Decoder) throws {
         hashed = try Hashed(from: decoder)

@@ -14,7 +14,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
     package var findings = Findings()
     package var invocation: Invocation
 
-    /// What is measured: the samples, models and metrics, and everything else that makes a plan another run.
+    /// The samples, models and metrics, and everything else that distinguishes one run from another.
     ///
     /// `digest()` says which details of each field count.
     package struct Hashed: Sendable, Hashable, Codable {
@@ -42,7 +42,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         /// How the report is made, if that differs from the defaults. Only its margins count, and only with `stopping`, because
         /// they decide when the run stops.
         package var reportSettings: ReportSettings?
-        /// The numbers do not count. Whether there are any tells a folder from a dataset; see `isDatasetLikeFolder`.
+        /// The numbers of files. The hash depends only on whether this is nil; see `isDatasetLikeFolder`.
         package var files: FileCounts?
 
         private enum CodingKeys: String, CodingKey {
@@ -67,7 +67,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
         var clipGaps: [String: [String: [String]]]?
         /// The custom models and metrics.
         package var programs: [PlannedProgram]?
-        /// By the id of the metric.
+        /// The metrics that were carried over from other commands, by id.
         package var earlierColumns: [String: EarlierColumn]?
 
         private enum CodingKeys: String, CodingKey {
@@ -76,11 +76,11 @@ public struct RunPlan: Sendable, Hashable, Codable {
         }
     }
 
-    /// What planning has found out for the user and for the report.
+    /// The results of planning that are shown to the user and in the report.
     package struct Findings: Sendable, Hashable, Codable {
         package var prescribed: TestSetProtocol?
         package var notes: [Note] = []
-        /// nil in plans of the versions that did not record the factors of all variants.
+        /// It is nil in older plans, which do not record the factors of all variants.
         package var hasRecordedFactors: Bool?
         /// Positions of the variants with videos that do not start from their input images.
         package var wrongStarts: [Int]?
@@ -88,11 +88,11 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var misnamedSamples: [Int: [String]]?
         /// How finished videos keep their pixels, by the position of their variant.
         package var pixelStorage: [Int: PixelStorage]?
-        /// What the videos were that a protocol has converted, by `PlannedFrames.Address.key`.
+        /// The formats of videos before a protocol converted them, by `PlannedFrames.Address.key`.
         var originals: [String: OriginalFormat]?
         /// True if some videos of the reference set state no frame rate.
         package var isReferenceRateUnknown: Bool?
-        /// What became of the default metrics, unless the user or a dataset has chosen the metrics.
+        /// The adjustments to the default metrics. It is nil if the user or a dataset has chosen the metrics.
         package var defaultMetrics: DefaultMetrics?
         /// The note that names the metrics that were left out, with the reasons.
         package var omittedMetrics: String?
@@ -104,15 +104,15 @@ public struct RunPlan: Sendable, Hashable, Codable {
                 isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics
         }
 
-        /// What changes the meaning of scores.
+        /// The facts that change the meaning of scores.
         package var facts: [ScoreFact] { notes.facts }
     }
 
     /// How the run was asked for, so that it can be repeated.
     package struct Invocation: Sendable, Hashable, Codable {
-        /// As reports and views show it.
+        /// The command line as reports and views show it.
         package var command: String
-        /// nil for a run that a program has started without naming a command.
+        /// The parsed command. It is nil for a run that a program has started without naming a command.
         package var request: RecordedCommand?
         package var directory: String?
         /// The text of a sweep's plan file when the command was given.

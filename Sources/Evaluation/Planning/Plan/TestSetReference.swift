@@ -19,7 +19,7 @@ extension RunPlan {
         package var clipStride: Int?
         /// The name of a custom test set's folder or manifest, for the titles of reports.
         package var dataName: String?
-        /// Those of `--categories`, for captions; nil for all.
+        /// The categories of `--categories`, for captions. It is nil if all are used.
         package var chosenCategories: [String]?
 
         private enum CodingKeys: String, CodingKey {

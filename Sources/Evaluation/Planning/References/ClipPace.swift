@@ -1,6 +1,9 @@
-/// How many real frames one frame of a video spans, and what shows that. Paired and distribution metrics both follow it.
+/// The number of reference frames that one frame of a video spans, with the evidence for it. Paired and distribution metrics
+/// both use it.
+///
+/// For example, 16 frames at 8 fps against a reference of 48 frames at 24 fps give `byTime(3)`.
 enum ClipPace: Sendable, Equatable {
-    /// It is stated, or nothing speaks against consecutive frames.
+    /// The stride is stated, or it is 1 because nothing contradicts that.
     case stride(Double)
     /// The two videos last equally long at different rates, whose ratio this is.
     case byTime(Double)
@@ -11,7 +14,7 @@ enum ClipPace: Sendable, Equatable {
     /// The real video is longer, and its rate differs or is unknown. Only the user knows the stride.
     case open
 
-    /// For a stride that nobody has stated.
+    /// Infers the pace from the lengths and frame rates, if nobody has stated a stride.
     ///
     /// - Parameters:
     ///   - inputFrame: the number of the real frame that is the input image.
@@ -42,12 +45,12 @@ enum ClipPace: Sendable, Equatable {
         }
     }
 
-    /// For `--align time`.
+    /// Takes the ratio of the frame rates as the stride, as `--align time` does.
     init(followingRatesOf video: VideoHeader, in real: VideoHeader) {
         self = .stride(real.rate(over: video) ?? 1)
     }
 
-    /// It is 1 while the question is open, which is what a control gets.
+    /// The stride as a number. It is 1 for `open`, which is the stride that a control then gets.
     var step: Double {
         switch self {
         case .stride(let step), .byTime(let step): step

@@ -1,9 +1,12 @@
 import Analysis
 import Media
 
-/// What only the user can say about the real frames that one model's videos are compared with.
+/// A doubt about which reference frames one model's videos should be compared with. Only the user can resolve it, with an
+/// option.
+///
+/// For example, if the frames match every third reference frame, the user has to say whether that stride is intended.
 enum ClipQuestion: Sendable, Hashable {
-    /// The options that most of the inspected videos ask for. nil stands for what they have now.
+    /// The stride and offset that fit most of the inspected videos. A nil value means that the current one stays.
     struct Fit: Sendable, Hashable {
         enum Stride: Sendable, Hashable {
             case frames(Double)
@@ -25,11 +28,11 @@ enum ClipQuestion: Sendable, Hashable {
     case longerReference(hasRates: Bool, Fit?)
     /// The frames clearly fit another stride or a shift. A model that lags or hurries looks the same.
     case otherTiming(Fit, current: Fit)
-    /// So many frames at each end are copies of the real ones. The model may have been given them.
+    /// This many frames at each end are copies of the reference frames. The model may have been given them.
     case copies(leading: Int?, trailing: Int?, skipped: Int)
 }
 
-// What the pixels ask.
+// Derives a question from comparing the pixels of some videos with their reference videos.
 extension ClipQuestion {
     /// An inspected video.
     struct Witness {
@@ -61,7 +64,8 @@ extension ClipQuestion {
         }
     }
 
-    /// nil if the videos fit their clips, or fit nothing clearly. One video may look shifted by chance, so several have to agree.
+    /// Returns nil if the videos fit their clips, or fit nothing clearly. One video may look shifted by chance, so several have
+    /// to agree.
     init?(askedBy witnesses: [Witness], matchesLength: Bool) {
         let moving = witnesses.filter(\.evidence.hasMotion)
         guard
@@ -105,7 +109,7 @@ extension ClipQuestion {
 }
 
 extension ClipQuestion.Fit {
-    /// nil if the frames of these videos fit no stride that an option can state.
+    /// Returns nil if the frames of these videos fit no stride that an option can state.
     init?(of witnesses: [ClipQuestion.Witness], matchesLength: Bool) {
         let timings = witnesses.compactMap(\.evidence.timing)
         guard let timing = timings.commonest else { return nil }
@@ -131,7 +135,7 @@ extension ClipQuestion.Fit {
 }
 
 extension ClipQuestion.Fit.Stride {
-    /// The one that keeps these paces.
+    /// Makes the stride that leaves these paces unchanged.
     fileprivate init(of paces: [ClipPace]) {
         let steps = Set(paces.map(\.step))
         if steps.count == 1, let step = steps.first, step == step.rounded() {
@@ -143,11 +147,11 @@ extension ClipQuestion.Fit.Stride {
 }
 
 extension Array where Element: Hashable {
-    /// Of equally common ones, the first.
+    /// The most frequent element. In a tie, it is the first of them.
     fileprivate var commonest: Element? { grouped(by: \.self).max { $0.count < $1.count }?.first }
 }
 
-// In words.
+// Words the question for the user.
 extension ClipQuestion {
     /// The evidence, and the options for each answer, without a capital and a full stop.
     ///
@@ -200,7 +204,7 @@ extension ClipQuestion {
 extension ClipQuestion.Fit {
     private static func text(of number: Double) -> String { Int(exactly: number)?.description ?? "\(number)" }
 
-    /// `stride 3 and offset 1`
+    /// A text such as `stride 3 and offset 1`.
     fileprivate var text: String {
         var parts: [String] = []
         switch stride {

@@ -6,22 +6,23 @@ package struct ClipQuestions: Sendable, Equatable {
     /// A video of the plan.
     struct Video {
         var pair: VideoPairs.Video
-        /// nil for one that is yet to be generated.
+        /// The path of the file, or nil for a video that is yet to be generated.
         var path: String?
     }
 
+    /// The open question about one model.
     private struct Asked: Sendable, Equatable {
         var question: ClipQuestion
-        /// nil for all videos of the model.
+        /// The videos that the question concerns, or nil for all videos of the model.
         var videos: Set<PlannedFrames.Address>?
         var affectsSets: Bool
     }
 
     private var variants: [Variant] = []
-    /// By the position of the variant.
+    /// The open questions, by the index of the variant.
     private var asked: [Int: Asked] = [:]
 
-    /// So many videos of each model are decoded to see which real frames they show.
+    /// The number of videos of each model that are decoded to see which reference frames they show.
     package static let inspectedVideos = 8
 
     package init() {}
@@ -69,7 +70,8 @@ package struct ClipQuestions: Sendable, Equatable {
             affectsSets: pairs.areReferenceSet && (pairs.areLinked || fit != nil))
     }
 
-    /// They are chosen by a hash, so they come from all categories, and further videos seldom replace one.
+    /// Inspects a few videos. They are chosen by a hash, so they come from all categories, and adding videos seldom changes the
+    /// choice.
     private static func witnesses(
         among videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader
     )
@@ -138,9 +140,9 @@ package struct ClipQuestions: Sendable, Equatable {
     }
 }
 
-// In words.
+// Words the questions for the user.
 extension ClipQuestions {
-    /// One for each question that affects any of these metrics.
+    /// Returns a warning for each question that affects any of these metrics.
     package func warnings(about metrics: [MetricInfo]) -> [Note] {
         asked.keys.sorted().grouped(by: text(ofVariant:)).compactMap { alike in
             let affected = metrics.filter { affects($0, ofVariant: alike[0]) }.map(\.id)
@@ -188,7 +190,7 @@ extension ResolvedPlan {
         return questions
     }
 
-    /// What is known of them before the first video.
+    /// The warnings about the questions that are already open before the first video.
     package var questionWarnings: [Note] {
         checkedPairs?.questions.warnings(about: metrics.map(planned)) ?? []
     }

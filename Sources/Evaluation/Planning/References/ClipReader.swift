@@ -56,7 +56,9 @@ package final class ClipReader {
 }
 
 extension ClipSpec.Resampler {
-    /// - Throws: `MetricError.unlikeClips` for another size, if nobody has said how to fit it.
+    /// Resizes a reference frame to the size of the video.
+    ///
+    /// - Throws: `MetricError.unlikeClips` if the sizes differ and no fit is given.
     package func resized(_ real: RGBImage, to size: ReferenceWindow.Size) throws -> RGBImage {
         switch self {
         case .window(let fit):
@@ -71,7 +73,8 @@ extension ClipSpec.Resampler {
         }
     }
 
-    /// Source: covers the video by antialiased bicubic scaling, then the centre; values rounded half to even.
+    /// Scales a frame until it covers `size` (antialiased bicubic), crops its centre, and rounds half to even. `.stretch` only
+    /// scales.
     private static func fitted(_ real: RGBImage, to size: ReferenceWindow.Size, by fit: FrameSelection.Fit?)
         throws -> RGBImage
     {

@@ -6,9 +6,11 @@ package struct ClipSpec: Sendable, Hashable {
     package enum Resampler: Sendable, Hashable {
         /// The window that the model saw, cropped and then resized. With nil, the video's first frame decides.
         case window(ReferenceWindow.Fit?)
-        /// As a public dataset prescribes: scaled until it covers this format, then cropped. A video of another shape gets `otherwise`.
+        /// The frame is scaled until it covers this format and then cropped, as a public dataset prescribes. A video of another
+        /// shape gets `otherwise`.
         case published(TestSetProtocol, otherwise: FrameSelection.Fit?)
-        /// For a reference that is not the sample's own video. With nil, the sizes have to be equal.
+        /// The fit that the user has requested, for a reference that is not the sample's own video. With nil, the sizes have to
+        /// be equal.
         case requested(FrameSelection.Fit?)
     }
 
@@ -19,7 +21,7 @@ package struct ClipSpec: Sendable, Hashable {
     /// The offset from there, the stride, and the user's crop.
     package var pairing = FramePairing()
     package var resampler: Resampler
-    /// nil for a clip that is read beside its video, and takes its length and size from that.
+    /// The length and size of the clip. It is nil if the clip is read together with its video, and takes them from that.
     package var format: TestSetProtocol?
 
     package init(
@@ -35,7 +37,7 @@ package struct ClipSpec: Sendable, Hashable {
 
     var crop: FrameCrop? { pairing.selection.referenceCrop }
 
-    /// Frame 0 stands in for frames before it.
+    /// Returns the number of the reference frame for frame `index` of the clip. Negative numbers become 0.
     func number(ofFrame index: Int) -> Int {
         max(0, inputFrame + pairing.offset + Int((Double(index) * pairing.step).rounded()))
     }

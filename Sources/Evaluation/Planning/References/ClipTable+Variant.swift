@@ -5,7 +5,7 @@ import Foundation
 extension ClipTable {
     /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
     package struct VariantClips {
-        /// What is known of one of the model's videos.
+        /// The known facts about one of the model's videos.
         struct Video {
             var sample: String
             var format: VideoHeader
@@ -14,17 +14,17 @@ extension ClipTable {
         }
 
         let rule: CutRules.Rule
-        /// What `--protocol common` keeps of the model's videos, and so of their clips, by sample.
+        /// The reduction that `--protocol common` applies to the model's video and its clip, by sample id.
         let reductions: [String: FrameReduction]
         private let cuts: CutRules
         private let variantIndex: Int
-        /// By sample. A sample is missing while the format of its video is unknown.
+        /// The format of the model's video, by sample id. A sample is absent while that format is unknown.
         private var formats: [String: VideoHeader] = [:]
-        /// nil if it is unknown, or differs from sample to sample.
+        /// The number of frames that most videos have. It is nil if that is unknown, or differs from sample to sample.
         private var length: Int?
-        /// nil until first frames have been checked.
+        /// The way the model fits its input image. It is nil until it is stated or first frames have been checked.
         package private(set) var fit: ReferenceWindow.Fit?
-        /// What each of the checked first frames matches.
+        /// The fits that each checked first frame matches.
         private let matches: [[ReferenceWindow.Fit]]
 
         init(
@@ -53,7 +53,8 @@ extension ClipTable {
 
         private func votes(for fit: ReferenceWindow.Fit) -> Int { matches.count { $0.contains(fit) } }
 
-        /// Models share their clips if their fits give the same windows, as `short-side` and `crop` do for square videos.
+        /// Returns the first fit that gives the same windows as `fit`, so that models can share clips. For square videos,
+        /// `short-side` and `crop` do.
         private func simplestFit(like fit: ReferenceWindow.Fit) -> ReferenceWindow.Fit {
             guard !formats.isEmpty else { return fit }
             let simplest = ReferenceWindow.Fit.allCases.first { other in
@@ -162,7 +163,7 @@ extension ClipTable {
             }
         }
 
-        /// How many of those would be long enough if their frames were chosen by time, as `--align time` does.
+        /// The number of `shortSamples` that would be long enough if their frames were chosen by time, as `--align time` does.
         var samplesRecoveredByTime: Int {
             shortSamples.count { sample in
                 guard let real = cuts.sources[sample]?.header, let available = real.frames,
@@ -179,7 +180,7 @@ extension ClipTable {
 }
 
 extension ClipTable.VariantClips {
-    /// What its clips have in common.
+    /// The length, stride, window and size that all clips of the model have in common.
     package var cut: ClipCut {
         guard reductions.isEmpty else { return reducedCut }
         var cut = ClipCut.uncut
@@ -247,7 +248,7 @@ extension ClipTable.VariantClips {
     }
 }
 
-// In words.
+// Words the advice and caveats about one model's clips.
 extension ClipTable.VariantClips {
     var strideText: String { cut.paceText }
 
@@ -256,7 +257,7 @@ extension ClipTable.VariantClips {
     }
     private var seemsCutAlready: Bool { 2 * videosOfSameLength > cuts.sources.count }
 
-    /// nil unless the real videos contradict the stride.
+    /// The advice for real videos that seem to be cut already and are too short for the stride. Otherwise it is nil.
     var strideAdvice: String? {
         guard seemsCutAlready, !hasCutVideos, let stride = rule.stride, stride > 1 else { return nil }
         return
@@ -264,7 +265,7 @@ extension ClipTable.VariantClips {
             + "and too short for \(strideText); if they are cut already, use --reference-stride 1"
     }
 
-    /// nil unless the model's settings contradict it.
+    /// Returns a caveat if the options cut the clips at another stride than the model generates at.
     func otherStride(than model: Variant) -> ScoreFact? {
         guard !seemsCutAlready, rule.strideOrigin == .option, let modelStride = rule.modelStride,
             pace != .stride(modelStride)
@@ -275,7 +276,7 @@ extension ClipTable.VariantClips {
         return ScoreFact(.otherStride(modelStride), variants: [model.id], note: note)
     }
 
-    /// nil unless most first frames contradict the window.
+    /// Returns a caveat unless most first frames match the window of the clips.
     func otherWindow(than model: Variant) -> ScoreFact? {
         guard let fit, let bestFit, 2 * votes(for: fit) < matches.count else { return nil }
         let remedy: String

@@ -5,20 +5,22 @@ import Metrics
 
 /// The reference clip of each variant and sample, where the references are the samples' own videos.
 package struct ClipTable {
-    /// By the position of the variant.
+    /// The clips of each variant, by its index.
     package let models: [ClipTable.VariantClips]
     private let plan: RunPlan
     private let cuts: CutRules
 
-    /// Before the run, from the models' settings and the headers of finished videos; nil for a plan without cuts.
+    /// Makes the table before the run, from the models' settings and the headers of finished videos. Returns nil for a plan
+    /// without cuts.
     init?(_ plan: RunPlan, planner: FramePlanner) throws {
         guard let cuts = plan.hashed.usedCuts else { return nil }
         self.init(plan, cuts, try planner.finishedVideos())
     }
 
-    /// From what is known of a run's videos, without reading a file; nil for a plan without cuts.
+    /// Makes the table from the stored facts about a run's videos, without reading a file. Returns nil for a plan without cuts.
     ///
-    /// - Parameter findings: of a finished video: its full path, what metrics have seen of it, and how it fits its real video.
+    /// - Parameter findings: returns a finished video's full path, the view that metrics had of it, and how it fits its real
+    ///   video.
     package init?(
         _ plan: RunPlan, runVideos: [RunVideo],
         findings: (RunVideo, VideoFile) throws -> (
@@ -56,7 +58,7 @@ package struct ClipTable {
         }
     }
 
-    /// By sample; empty without `--protocol common`.
+    /// Returns a variant's reductions by sample id. There are none without `--protocol common`.
     private static func reductions(ofVariant index: Int, in plan: RunPlan) -> [String: FrameReduction] {
         guard let common = plan.hashed.frames?.common else { return [:] }
         let seeds = plan.variants[index].seeds.map(\.stored) + [0]
@@ -72,7 +74,7 @@ package struct ClipTable {
 
     var hasOnlyShortVideos: Bool { models.contains { $0.shortSamples.count == cuts.sources.count } }
 
-    /// nil while it is unknown.
+    /// The clip of a variant and a sample, or nil while its format or stride is unknown.
     subscript(variant: Int, sample: String) -> ClipSpec? {
         if plan.variants[variant].competes, models[variant].isOpen(sample) { return nil }
         // A model's own frame rate would keep models from sharing a clip.
@@ -97,7 +99,8 @@ package struct ClipTable {
         return [shared]
     }
 
-    /// Variants whose reduced clips show the same moments share one, so that they are compared with the very same pixels.
+    /// Returns the variant whose clip this variant uses. Variants whose reduced clips show the same moments share one, so that
+    /// they are compared with the very same pixels.
     private func lender(ofClipOf sample: String, to variantIndex: Int, among known: [Int]) -> Int {
         let own = models[variantIndex]
         guard let stride = own.reducedStride(of: sample) else { return variantIndex }
@@ -110,7 +113,7 @@ package struct ClipTable {
 }
 
 extension FramePlanner {
-    /// What the files of finished videos tell about their reference clips, by the position of the variant.
+    /// Reads the formats of the finished videos, which determine their reference clips, by the index of the variant.
     ///
     /// - Parameter cuts: the real videos to compare first frames with; nil reads only headers.
     func finishedVideos(checkedAgainst cuts: CutPlanner.Result? = nil) throws -> [Int: [ClipTable.VariantClips
@@ -138,7 +141,7 @@ extension FramePlanner {
     }
 }
 
-// In words.
+// Words the summary, notes and warnings about the clips.
 extension ClipTable {
     private func names(_ variantIndices: [Int]) -> String {
         RunWarnings.listed(variantIndices.map { plan.variants[$0].withShownTitle.title })
@@ -166,18 +169,18 @@ extension ClipTable {
         return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + remarks
     }
 
-    /// What `PlannedReference.title` says of them.
+    /// The text for `PlannedReference.title`.
     package var title: String {
         "\(CountText.text(cuts.sources.count, "real video")) of the samples: \(summary)"
     }
 
-    /// A control does not move, so its stride matters only if it is alone.
+    /// The indices of the variants whose stride matters. A control does not move, so it counts only if there is no model.
     private var movingVariants: [Int] {
         let competing = models.indices.filter { plan.variants[$0].competes }
         return competing.isEmpty ? Array(models.indices) : competing
     }
 
-    /// nil if every stride is stated or cannot matter.
+    /// The caveat that a stride was assumed. It is nil if every stride is stated or cannot matter.
     private var assumption: ScoreFact? {
         let readers = plan.metrics.filter(\.readsReferences).map(\.id)
         guard !readers.isEmpty else { return nil }
@@ -218,7 +221,7 @@ extension ClipTable {
         return notes.uniqued() + shortVideos.map(Note.fact)
     }
 
-    /// Before the first video.
+    /// The warnings that are shown before the first video.
     var warnings: [String] { notes.texts + unreadableVideos }
 
     /// Says how to use real videos that are too short for the stride. It is nil if cutting them by time would not help.

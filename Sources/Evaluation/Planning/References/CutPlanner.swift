@@ -5,7 +5,7 @@ import Generators
 import Hashing
 import Media
 
-/// Decides by which rules the samples' own real videos are cut.
+/// Decides the `CutRules`: the stride, offset and window with which reference clips are cut from the samples' own videos.
 struct CutPlanner {
     struct Result {
         var cuts: CutRules
@@ -29,7 +29,7 @@ struct CutPlanner {
         reader = VideoHeader.Reader(planner.makeDecoder)
     }
 
-    /// nil if all references are read as they are, or as a public protocol says.
+    /// Returns the rules, or nil if all references are read whole or as a public protocol prescribes.
     ///
     /// - Parameter files: `ReferenceLinks.files`.
     /// - Parameter needsClips: false if no metric reads them. Pictures then need only their sizes.
@@ -68,12 +68,12 @@ struct CutPlanner {
         return Result(cuts: cuts, files: files)
     }
 
-    /// What the clips of one variant may need of a real video.
+    /// The stride and length that one variant's clips may need from a real video.
     private struct Demand {
         var rule: CutRules.Rule
-        /// Of its longest video; nil if only generating will tell.
+        /// The length of its longest video, or nil if that is unknown before generating.
         var frames: Int?
-        /// The lowest of its videos.
+        /// The lowest frame rate of its videos.
         var rate: Double?
 
         /// The number of real frames beyond which a video's length changes no clip and no advice.
@@ -184,9 +184,9 @@ struct CutPlanner {
     }
 }
 
-// The rules: the user's options, then the model's settings, then its videos.
+// Derives each variant's rule from the user's options, or else the model's settings, or else its videos.
 extension CutPlanner {
-    /// By the id of the variant.
+    /// Returns the rules by variant id.
     private func rules(of variants: [PlannedVariant], realLengths: Set<Int>) -> [String: CutRules.Rule] {
         let ownRules = variants.map { rule(of: $0, realLengths: realLengths) }
         let stated = ownRules.indices.filter { ownRules[$0].strideOrigin != .videos }

@@ -4,17 +4,18 @@ import Benchmarks
 ///
 /// `ClipTable` adds what only a model's videos can tell. Published protocols and separate sets of references have no cuts.
 package struct CutRules: Sendable, Hashable, Codable {
+    /// The source of a rule's stride.
     enum StrideOrigin: String, Sendable, Codable {
         case option, model
         /// Nobody has stated it, so each video's length and rate decide; see `ClipPace`.
         case videos
-        /// That of a control, which follows a model or has stride 1. In stored runs, also that of a model that stated none.
+        /// The stride of a control, which follows a model or is 1. Stored runs also have this for a model that stated none.
         case assumed
         /// The model has a larger stride, but the real videos are only as long as its own.
         case alreadyCut
     }
 
-    /// What one variant was asked to make.
+    /// The stride, offset and window of one variant's clips.
     package struct Rule: Sendable, Hashable, Codable {
         /// Real frames per frame of a video; nil if it depends on the video, as with `--align time`.
         var stride: Double?
@@ -23,7 +24,7 @@ package struct CutRules: Sendable, Hashable, Codable {
         var acceptsCutVideos: Bool?
         /// The real frame that a video starts with, counted from the input image.
         var offset = 0
-        /// nil if the first frames decide.
+        /// The way the model fits its input image, or nil if the first frames decide.
         package var fit: ReferenceWindow.Fit?
         /// False if the window is that of a bundled model, which needs no evidence.
         package var checksWindow = true
@@ -50,15 +51,15 @@ package struct CutRules: Sendable, Hashable, Codable {
         package var content: String
         /// The number of the frame that is the input image.
         package var inputFrame: Int
-        /// After the user's crop; nil if it cannot be read.
+        /// The format after the user's crop, or nil if the video cannot be read.
         package var header: VideoHeader?
 
         private enum CodingKeys: String, CodingKey { case content, inputFrame, header }
     }
 
-    /// By the position of the variant.
+    /// The rule of each variant, by its index.
     package var rules: [Rule]
-    /// By sample.
+    /// The real video of each sample, by its id.
     package var sources: [String: Source]
     package var crop: FrameCrop?
     /// Whether neither an option nor a manifest names the real videos as references.
@@ -91,7 +92,7 @@ package struct CutRules: Sendable, Hashable, Codable {
         return ClipPace(of: video, in: real, inputFrame: source.inputFrame, offset: rule.offset)
     }
 
-    /// Without a format; nil for a sample without a real video.
+    /// Returns the clip without a format, or nil for a sample without a real video.
     func clip(of sample: String, variantIndex: Int, step: Double) -> ClipSpec? {
         guard let source = sources[sample] else { return nil }
         let rule = rules[variantIndex]
@@ -124,7 +125,7 @@ extension MetricInfo {
 }
 
 extension RunPlan.Hashed {
-    /// nil unless a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
+    /// The cuts, if a metric reads the clips. Other plans keep their cuts only to choose the earlier scores that they show.
     package var usedCuts: CutRules? {
         let readers: Set<MetricInput> =
             cuts?.areCutAlready == true ? [.referenceSet] : [.referenceSet, .realClip]
@@ -133,7 +134,7 @@ extension RunPlan.Hashed {
 }
 
 extension RunPlan {
-    /// An added model with a rule of its own changes no clip of the others.
+    /// Whether the clips of the old plan's variants have changed. Adding a model with its own rule does not change them.
     package func hasOtherCuts(than old: RunPlan) -> Bool {
         guard let cuts = hashed.usedCuts, cuts.id != old.hashed.cuts?.id else { return false }
         guard let oldRules = old.hashed.cuts?.rules else { return true }

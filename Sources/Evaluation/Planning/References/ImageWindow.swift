@@ -8,7 +8,7 @@ import Metrics
 
 /// The part of its input images that a variant saw. ISIM and the I2V metrics compare its videos with that part.
 package struct ImageWindow: Sendable, Hashable, Codable {
-    /// nil if each video's first frame decides.
+    /// The way the model fits the image, or nil if each video's first frame decides.
     var fit: ReferenceWindow.Fit?
     /// The user's crop of the real videos. It applies to an image if the video's first frame shows that part.
     var crop: FrameCrop?
@@ -18,7 +18,7 @@ package struct ImageWindow: Sendable, Hashable, Codable {
     /// Part of the keys of scores.
     var id: String { "window \(fit?.rawValue ?? "found") of \(crop?.description ?? "all")" }
 
-    /// The part in the shape of the video; nil for the whole image.
+    /// Returns the part of the image that has the shape of the video, or nil for the whole image.
     ///
     /// It keeps the image's resolution, as the whole image does for a model of that shape. Otherwise cropping would raise a score.
     package func part(of image: RGBImage, for size: ReferenceWindow.Size, firstFrame: () throws -> RGBImage)
@@ -51,7 +51,7 @@ package struct ImageWindow: Sendable, Hashable, Codable {
 }
 
 extension FramePlanner {
-    /// By the position of the variant; nil for one that saw all its images whole.
+    /// Returns each variant's window, or nil for a variant that saw all its images whole.
     func imageWindows(
         of variants: [PlannedVariant], _ sampleRecords: [SampleRecord], in testSet: any TestSet
     ) throws -> [ImageWindow?] {
@@ -110,7 +110,7 @@ extension FrameSelection {
 }
 
 extension MetricInfo {
-    /// A custom metric gets the whole image.
+    /// Whether the metric reads only the `ImageWindow` of the input image. A custom metric gets the whole image.
     package var readsImageWindow: Bool { program == nil && neededInputs.contains(.firstFrame) }
 }
 

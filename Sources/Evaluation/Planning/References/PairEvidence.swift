@@ -2,13 +2,14 @@ import Benchmarks
 import Hashing
 import Media
 
-/// What the pixels of one video say about the real frames that it shows.
+/// The result of comparing one video's pixels with its reference video: at which stride and offset they match, and which frames
+/// are copies.
 struct PairEvidence: Codable {
     /// Whether the real video changes at all. A static scene fits every stride.
     private(set) var hasMotion = false
-    /// Counted from the input image; nil unless the frames clearly have one.
+    /// The matching stride and offset, counted from the input image. It is nil unless the frames clearly have one.
     private(set) var timing: FrameTiming?
-    /// Whether not even whole frames tell the offset of that timing from another.
+    /// Whether several offsets fit equally well, even at full resolution.
     private(set) var isOffsetTied = false
     /// Whether the real video ends before the video does at that timing.
     private(set) var outlastsReference = false
@@ -20,9 +21,9 @@ struct PairEvidence: Codable {
         case hasMotion, timing, isOffsetTied, outlastsReference, leadingCopies, trailingCopies
     }
 
-    /// Cost: decodes the video, and the real one at least as far as `TimingSearch` looks.
+    /// Compares the frames. This decodes the whole video, and the reference at least as far as `TimingSearch` looks.
     ///
-    /// - Parameter rateRatio: that of the real video to the video's; nil if it is unknown.
+    /// - Parameter rateRatio: the frame rate of the reference divided by that of the video; nil if it is unknown.
     fileprivate init(
         of path: String, _ view: FrameView, clip: ClipSpec, rateRatio: Double?,
         openReal: () throws -> ClipReader
@@ -111,7 +112,7 @@ struct PairEvidence: Codable {
         return timings.indices.filter { totals[$0] <= 1.01 * least }.map { timings[$0] }
     }
 
-    /// Hands over the real frames of these numbers that exist, cut like the video's first frame.
+    /// Calls `take` with each existing reference frame in `numbers`, cropped and resized like the video's first frame.
     private static func read(
         _ numbers: Set<Int>, of clip: ClipSpec, _ reader: ClipReader, like first: RGBImage,
         take: (Int, RGBImage) -> Void
@@ -129,7 +130,8 @@ struct PairEvidence: Codable {
 }
 
 extension VideoHeader.Reader {
-    /// nil if either video cannot be read, which fails with its reason when it is scored.
+    /// Returns the evidence for a video, or nil if it or its reference cannot be read. That error is reported when it is
+    /// scored.
     mutating func evidence(of video: VideoPairs.Video, at path: String, in pairs: VideoPairs) throws
         -> PairEvidence?
     {

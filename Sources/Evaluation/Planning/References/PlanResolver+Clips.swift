@@ -2,18 +2,18 @@ import Benchmarks
 import Metrics
 import Records
 
-/// What the metrics of a run compare its videos with.
+/// The reference clips and the reference set that the metrics of a run compare its videos with.
 struct PlannedClips {
-    /// With the column of real clips, if that was asked for.
+    /// The variants, including the column of real clips if that was asked for.
     var variants: PlannedVariants
     var frames: FramePlanner
     var cuts: CutRules?
     var reference: PlanResolver.Reference
     /// The samples whose input image is not the frame at which their clip starts.
     var otherInputFrames: [String]
-    /// nil unless a metric compares each video with its own clip.
+    /// The pairs of videos and clips. It is nil unless a paired metric is computed.
     var pairs: VideoPairs?
-    /// The same, or those that only show whether distribution metrics have the right clips.
+    /// The pairs whose alignment is checked. They may exist without paired metrics, to check the clips of distribution metrics.
     var checkedPairs: VideoPairs?
 }
 

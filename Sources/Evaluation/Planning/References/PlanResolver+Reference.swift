@@ -5,6 +5,7 @@ import Hashing
 import Media
 import Metrics
 
+/// Chooses the reference set that distribution metrics compare with.
 extension PlanResolver {
     struct Reference {
         var source = ReferenceSource.none
@@ -46,7 +47,7 @@ extension PlanResolver {
         }
     }
 
-    /// What sets are compared with: what was asked for, else the real clips of the test set.
+    /// Returns the reference set that the user has given, or else the real clips of the test set.
     func reference(_ sources: RunSources, _ variants: [PlannedVariant]) -> Reference {
         let given = sources.references
         guard given.planned == nil else { return Reference(source: given.source, planned: given.planned) }
@@ -138,7 +139,7 @@ package struct ReferenceVideo: Sendable, Equatable {
     package var variantIndex: Int?
     /// The sample whose own real video it is; nil in a plan without cuts.
     package var sample: String?
-    /// What the user's frame options leave of it.
+    /// The frames and pixels that the user's frame options leave.
     package var view = FrameView()
     /// The stride of its pair, if it has no clip and no option states one.
     var stride: Double?

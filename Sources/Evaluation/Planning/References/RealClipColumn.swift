@@ -61,6 +61,7 @@ package struct RealClipColumn {
         variant.generator?.settings.filter { $0.key != "videos" }
     }
 
+    /// Makes the variant whose videos are the reference clips.
     private static func variant(
         cutBy rule: CutRules.Rule, _ ownCuts: CutPlanner.Result, videosHash: String, _ planner: FramePlanner
     )

@@ -4,7 +4,7 @@ import Foundation
 import Hashing
 import Media
 
-/// Which real video belongs to which sample: the one that the test set or a manifest states, or the file of `--reference` that has
+/// Links each sample with its real video: the one that the test set or a manifest states, or the file of `--reference` that has
 /// its name and its first frame. Without any link, the references are a separate set.
 struct ReferenceLinks {
     /// Paths by sample, for the selected samples.
@@ -15,7 +15,7 @@ struct ReferenceLinks {
     private let configuration: RunConfiguration
     private var reader: VideoHeader.Reader
 
-    /// So many videos of each model show whether it continues the reference videos.
+    /// The number of videos of each model whose first frames are compared with the reference videos.
     private static let inspectedVideos = 16
 
     init(
@@ -38,7 +38,7 @@ struct ReferenceLinks {
         for sample in samples { files[sample.id] = all[sample.id] }
     }
 
-    /// Empty if the videos of a sample have different references, which then belong to the videos.
+    /// Returns each sample's reference video. The result is empty if the videos of any sample have different references.
     private static func oneForEachSample(_ samples: [Sample]) -> [String: String] {
         var files: [String: String] = [:]
         for sample in samples {
@@ -71,8 +71,9 @@ struct ReferenceLinks {
         return files
     }
 
-    /// Equal names prove nothing, because two unrelated sets may both be numbered. First frames have to show that the names mean
-    /// the same. Only an input image can then cancel a single link: a model must not lose the samples that it gets wrong.
+    /// Returns the links by name that first frames confirm. Equal names prove nothing, because two unrelated sets may both be
+    /// numbered. Once the naming is confirmed, only an input image can cancel a single link: a model must not lose the samples
+    /// that it gets wrong.
     private mutating func confirmed(_ named: [String: String]) throws -> [String: String] {
         func confirms(_ evidence: [WindowMatch.Likeness]) -> Bool {
             evidence.contains(.same) || 2 * evidence.count { $0 == .similar } > evidence.count
@@ -110,7 +111,8 @@ struct ReferenceLinks {
     /// The frames that an input image may be. A model that saves only predicted frames starts later than its image.
     private var startFrames: [Int] { Set([0] + frames.variants.map { max(0, $0.offset ?? 0) }).sorted() }
 
-    /// nil without an image, and if either file cannot be read.
+    /// Returns how much the input image resembles the start of a real video, or nil without an image or if either cannot be
+    /// read.
     private mutating func likeness(ofImageOf sample: SampleRecord, to real: String) throws -> WindowMatch
         .Likeness?
     {
@@ -132,7 +134,8 @@ struct ReferenceLinks {
         return zip(samples, differ).filter(\.1).map(\.0.id)
     }
 
-    /// Resizing and compression also change an image. So one that resembles the start is wrong only if a frame nearby is much closer.
+    /// Whether the image is none of the frames `starts`. Resizing and compression also change an image, so one that resembles a
+    /// start counts as another frame only if a frame nearby is much closer.
     private static func isOtherFrame(than starts: [Int], _ match: (Int) throws -> WindowMatch?) throws -> Bool
     {
         let noise: Float = 0.03

@@ -5,7 +5,7 @@ import Hashing
 import Media
 import Metrics
 
-/// What to do with real clips of another size or length than the video.
+/// The options for reference clips whose size or length differs from the video's.
 public struct PairFitting: Sendable, Hashable {
     /// Scale the real clip until it covers the video, and cut its middle out; else the pair fails.
     public var matchesSize = false
@@ -18,10 +18,10 @@ public struct PairFitting: Sendable, Hashable {
     var label: String { (matchesSize ? "size" : "") + (matchesLength ? "length" : "") }
 }
 
-/// A video of a plan, as real clips are matched to it.
+/// Identifies a video of a plan, or all videos of a sample, for matching with reference clips.
 package struct PlannedVideoKey: Hashable, Sendable {
     let sample: String
-    /// Tells it from the sample's other videos; empty for all of them.
+    /// The model and seed that distinguish it from the sample's other videos. It is empty if the key stands for all of them.
     var video: String { model.map { "\($0) \(seed)" } ?? "" }
     private(set) var model: String?
     private(set) var seed = 0
@@ -40,17 +40,17 @@ package struct PlannedVideoKey: Hashable, Sendable {
 /// The real video that paired metrics read beside each video. They are matched once, when the plan is made.
 package struct VideoPairs: Sendable {
     package struct Video {
-        /// As this video has it.
+        /// The sample, with any inputs that only this video has.
         package var sample: Sample
         package var key: PlannedVideoKey
         var address: PlannedFrames.Address
-        /// nil until it has been generated or read.
+        /// The number of frames, or nil until the video has been generated or read.
         var frames: Int?
         var rate: Double?
     }
 
     private var files: [PlannedVideoKey: String] = [:]
-    /// What the files hold, as far as they can be read, in the plan's order.
+    /// The shortened hash of each readable reference video with its sample, in the plan's order.
     private var pairs: [(sample: String, content: String)] = []
     /// The parts of the reasons why videos have no clip, by sample and `PlannedVideoKey.video`.
     private(set) var gaps: [String: [String: [String]]] = [:]
@@ -58,24 +58,26 @@ package struct VideoPairs: Sendable {
     private(set) var notes: [String] = []
     /// Which of their frames are compared.
     private(set) var alignment = PlannedPairs()
-    /// Those that finished videos and the descriptions of models raise.
+    /// The questions that finished videos and the descriptions of models raise.
     private(set) var questions = ClipQuestions()
-    /// The finished videos among them.
+    /// The finished videos that have an open question.
     private var unanswered: Set<PlannedFrames.Address> = []
     /// Whether the test set renders or prescribes its real clips.
     let hasProtocol: Bool
     /// Whether distribution metrics read these videos too, and not those of a protocol or of another set.
     let areReferenceSet: Bool
-    /// Whether more than equal names says that they belong to their videos.
+    /// Whether the clips are known to belong to their videos by more than equal names.
     let areLinked: Bool
     private let testSet: any TestSet
     private let hash: String
     package let fitting: PairFitting
-    /// nil unless a dataset prescribes the clips.
+    /// The format of the clips if a dataset prescribes them, and otherwise nil.
     private let prescribed: TestSetProtocol?
-    /// nil unless the clips are cut from the samples' own videos.
+    /// The rules for the clips if they are cut from the samples' own videos, and otherwise nil.
     let cuts: CutRules?
 
+    /// Matches each video with its reference video, aligns the two, and checks the alignment.
+    ///
     /// - Parameters:
     ///   - ownCuts: the samples' own videos, if they are the references.
     ///   - hash: the test set's; making it reads every file of a data set.
@@ -152,14 +154,15 @@ package struct VideoPairs: Sendable {
 
     func hasClip(_ video: Video) -> Bool { areRendered || file(at: video.key) != nil }
 
-    /// What identifies the real clips of each sample, for runs that are joined. Several videos of a sample may have several.
+    /// The identity of each sample's reference clips, for runs that are joined. The videos of one sample may have different
+    /// clips.
     var contents: [String: String] {
         Dictionary(grouping: pairs, by: \.sample).mapValues {
             Set($0.map(\.content)).sorted().joined(separator: " ")
         }
     }
 
-    /// Tells the columns that compare with these clips from those of other clips.
+    /// Records the identity of these clips in each paired metric, so that its scores are not mixed with those for other clips.
     func mark(_ metrics: inout [MetricInfo]) {
         let lines =
             pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
@@ -190,7 +193,7 @@ package struct VideoPairs: Sendable {
         return ClipSpec(prescribed: prescribed, frames: testSet.publishedClip(of: sample))
     }
 
-    /// Cost: decodes a real video whose length decides where the clip starts.
+    /// Returns the clip that a video is compared with. This decodes the real video if its length decides where the clip starts.
     package func clip(of video: Video) throws -> ClipSpec {
         let sample = video.sample
         let pairing = pairing(of: video)
@@ -239,7 +242,7 @@ extension VideoPairs {
         return sourceID(of: video).map { $0 + frames + mark }
     }
 
-    /// What the features of a video and its clip are cached under.
+    /// Returns the cache key of the features of a video together with its clip.
     ///
     /// - Parameter digest: `FrameView.content` of the video.
     package func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {

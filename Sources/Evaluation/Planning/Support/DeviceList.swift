@@ -4,9 +4,10 @@ import Tensor
 
 /// The devices of one command: `cpu`, `cuda:1`, `cuda:0,1` or `cuda:all`. With several, each gets a process and a shard of the plan.
 package struct DeviceList: Sendable, Hashable {
-    /// As the user wrote it.
+    /// The list as the user wrote it.
     package let name: String
-    /// For `cuda:all`, only the first: which GPUs there are is known on the machine that does the work.
+    /// The named devices. `cuda:all` lists only the first GPU, because the others are known only on the machine that does the
+    /// work.
     private let listed: [Device]
 
     package static let cpu = DeviceList(name: Device.cpu.name, listed: [.cpu])
@@ -50,7 +51,8 @@ package struct DeviceList: Sendable, Hashable {
         return text.split(separator: ",").map { $0.trimmingCharacters(in: .whitespaces) }
     }
 
-    /// The driver shows a process only the first of several MIG instances, so it cannot count them.
+    /// Whether MIG instances (partitions of a GPU) are visible. The driver shows a process only the first, so it cannot count
+    /// them.
     package static var hasMIGInstances: Bool { visible.contains { $0.hasPrefix("MIG-") } }
 
     /// The value of `CUDA_VISIBLE_DEVICES` that shows a process this GPU alone, as `cuda:0`; nil for other devices.

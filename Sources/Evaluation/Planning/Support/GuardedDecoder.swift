@@ -2,12 +2,12 @@ import Benchmarks
 import Foundation
 import Media
 
-/// Decodes files, except those that an earlier process died on.
+/// Decodes files, but skips those that crashed an earlier process.
 ///
-/// What is being decoded is noted beside the store first, so that the next process knows.
+/// Each file is recorded in a journal next to the database before it is decoded, so the next process knows what caused a crash.
 package struct GuardedDecoder {
     private let log: any DecodingJournal
-    /// The version of this program; another one may read the file.
+    /// The version of i2vbench. A file that crashed another version is tried again.
     private let code: String
 
     private var crashes: [String: DecoderCrash] { log.crashes }
@@ -17,6 +17,8 @@ package struct GuardedDecoder {
         self.code = code
     }
 
+    /// Runs `body`, which decodes a file, while the journal lists that file.
+    ///
     /// - Parameters:
     ///   - content: SHA-256 of the file; nil where it has none.
     ///   - pair: identifies the file together with another that `body` decodes. A crash is then laid to the pair.
@@ -31,7 +33,7 @@ package struct GuardedDecoder {
         return try log.noting(content: pair ?? content, code: code, body)
     }
 
-    /// Throws: that the file crashed this version of the program before.
+    /// Throws if the file has crashed this version of i2vbench before.
     package func check(_ path: String, content: String) throws {
         guard let crash = crashes[content], let signal = crash.signal, crash.code == code else { return }
         throw Reason.about(path, .crashed(signal: String(cString: strsignal(signal))))
@@ -46,7 +48,7 @@ package struct GuardedDecoder {
         }
     }
 
-    /// The same for a result that is stored under the image's hash.
+    /// Returns the sample's input image after checking that it still has the hash under which results are stored.
     ///
     /// - Parameter hash: what the plan has for it; nil for an image that could not be read then.
     /// - Throws: a `Reason` if it is another image by now.
@@ -64,10 +66,10 @@ package struct GuardedDecoder {
     /// Whether a process was killed from outside while it decoded the file, as for want of memory.
     package func hasKilled(_ content: String) -> Bool { crashes[content].map { $0.signal == nil } ?? false }
 
-    /// Videos that a process was killed with come last and alone: one that takes more memory than there is must not keep the others
-    /// waiting.
+    /// Divides videos into rounds. Those during which a process was killed come last and one at a time, so that a video that
+    /// needs too much memory does not block the others.
     ///
-    /// - Parameter contents: what a video is decoded under; asked only if any process was killed.
+    /// - Parameter contents: returns the hashes under which a video is decoded. It is called only if a process was killed.
     package func rounds<Video>(of videos: [Video], in lanes: Int, contents: (Video) throws -> [String?])
         rethrows
         -> [(videos: [Video], lanes: Int)]

@@ -1,9 +1,9 @@
 import Foundation
 import Tensor
 
-/// How many videos are read at once.
+/// Chooses the number of lanes, which is the number of videos that are read and scored in parallel.
 package enum Lanes {
-    /// - Parameter jobs: what the user says; nil for as many as are good for this machine.
+    /// Returns `jobs` (the value of `--jobs`, limited to 32), or else a number that suits the device, threads and memory.
     package static func count(jobs: Int? = nil, hasNetworks: Bool) -> Int {
         let most = 32
         if let jobs { return min(jobs, most) }

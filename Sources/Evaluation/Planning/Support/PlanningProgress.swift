@@ -34,7 +34,7 @@ package final class PlanningProgress: Sendable {
         private let step: Mutex<Step>
         private let begin = ContinuousClock.now
 
-        /// nil if nobody watches.
+        /// Returns nil if no `PlanningProgress` is current.
         init?(_ title: String, total: Int) {
             guard let current = PlanningProgress.current else { return nil }
             progress = current

@@ -179,6 +179,6 @@ extension RunnerError {
 }
 
 extension RunnerError {
-    /// The kind of an unknown name that a sweep traces to a line of its plan.
+    /// The `kind` of the error for an unknown category. A sweep adds the line of its plan to that error.
     package static let category = "category"
 }

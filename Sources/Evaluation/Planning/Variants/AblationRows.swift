@@ -36,13 +36,14 @@ public struct AblationRows: Sendable, Hashable {
         }
     }
 
-    /// What the only variant lacks; nil if there are several.
+    /// The components that are switched off if there is only one row, and otherwise nil.
     package var single: [String]? {
         guard rows.count == 1, case .without(let names) = rows[0] else { return nil }
         return names
     }
 
-    /// The rows that a model with these components can run; nil if it can remove nothing that is named, and so is a rival.
+    /// Returns the rows that a model with these components can run. Returns nil if it has none of the named components; the
+    /// model then runs once, as a competitor.
     package func limited(to components: [ModelComponent]) -> AblationRows? {
         var ownRows = self
         ownRows.rows = rows.filter { Self.can(run: $0, components) }
@@ -85,7 +86,8 @@ public struct AblationRows: Sendable, Hashable {
         return variants
     }
 
-    /// `full, paper, factorial, or frameinit, tcond and scond joined by +`
+    /// Returns the accepted values for an error message, such as `full, paper, factorial, or frameinit, tcond and scond joined
+    /// by +`.
     package static func expected(of components: [ModelComponent]) -> String {
         let names = components.map(word)
         let others = names.dropLast().joined(separator: ", ")

@@ -5,9 +5,9 @@ import Generators
 /// A value of a setting, or a list of values, as a plan or the command line gives it.
 package struct GivenSetting: Sendable, Hashable {
     package struct Value: Sendable, Hashable {
-        /// What the text looks like. Only a generator knows which type its option has.
+        /// The type that the text suggests. Only the generator knows the real type of its option.
         package var parsed: OptionValue
-        /// As it was written: `0500`, although that looks like the number 500.
+        /// The text as it was written, such as `0500`, although that parses as the number 500.
         package var text: String
         /// Whether it asks for the generator's default, as `null` does in a plan.
         package private(set) var isDefault = false
@@ -32,21 +32,21 @@ package struct GivenSetting: Sendable, Hashable {
 
         package init(parsing text: String) { self.init(OptionValue(parsing: text), written: text) }
 
-        /// From the command line, where `null` asks for the default as it does in a plan.
+        /// Reads a value from the command line, where `null` asks for the default as it does in a plan.
         package init(argument text: String) {
             self = ["null", "Null", "NULL", "~"].contains(text) ? .standard : Value(parsing: text)
         }
     }
 
     package var name: String
-    /// Never empty. Only a factor has several.
+    /// There is at least one value, and only a factor has several.
     package var values: [Value]
     /// Whether each value is a level that gives a variant. A list of one value is a factor too, so that names stay when it grows.
     package var isFactor = false
     package var origin: VariantSetting.Origin
-    /// Where a plan has it.
+    /// The position in the plan file, if the setting comes from one.
     package var place: ChosenGenerator.Place?
-    /// Whether bundled generators are not meant, as with `--generator-option`.
+    /// Whether the setting applies only to custom models, as `--generator-option` does.
     package var isForCustomModels = false
 
     package init(_ name: String, _ value: Value, origin: VariantSetting.Origin) {
@@ -63,10 +63,10 @@ package struct GivenSetting: Sendable, Hashable {
         self.origin = origin
     }
 
-    /// Equal for `text-guidance` and `text_guidance`.
+    /// The name in a form that is equal for `text-guidance` and `text_guidance`.
     var key: Spelling { Spelling(name) }
 
-    /// What messages call it: `--steps 4`, `--vary steps=2,4` or `“steps: 4” of the plan`.
+    /// The setting as messages quote it: `--steps 4`, `--vary steps=2,4` or `“steps: 4” of the plan`.
     package var words: String {
         let texts = values.map { VariantSetting.text(ofNumber: $0.text) }
         guard origin == .commandLine else {
@@ -169,7 +169,7 @@ struct SettingLevels {
     }
 
     let setting: GivenSetting
-    /// In numeric order if all are numbers or checkpoints, else as they were given.
+    /// The levels, in numeric order if all are numbers or checkpoints, and otherwise as they were given.
     let levels: [Level]
 
     /// - Throws: `RunnerError` for a level that is given twice.
@@ -185,8 +185,8 @@ struct SettingLevels {
         levels = positions.count < given.count ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
     }
 
-    /// A slash alone does not make a path: `1/2`, `w/o` and `org/model` are none. A deleted checkpoint is known by its
-    /// folder, so that the variants keep their names.
+    /// Whether the values are paths. A slash is not enough: `1/2`, `w/o` and `org/model` are no paths. A deleted checkpoint is
+    /// recognised by its folder, so that the variants keep their names.
     private static func arePaths(_ texts: [String], of setting: GivenSetting) -> Bool {
         let withSlash = texts.filter { $0.contains("/") }
         guard setting.name != VariantSetting.negativePrompt, !withSlash.isEmpty else { return false }
@@ -199,7 +199,8 @@ struct SettingLevels {
         return setting.name == VariantSetting.weights || withSlash.allSatisfy(isPath)
     }
 
-    /// Labels also name variants and their folders. Links that differ only in their queries get numbered masks.
+    /// Masks the secrets in URLs, because labels also name variants and folders. URLs that differ only in their queries get
+    /// numbered masks.
     private static func maskingLinks(in texts: [String]) -> [String] {
         let masked = texts.map(Secrets.maskingLinks)
         guard Set(masked).count < Set(texts).count else { return masked }
@@ -207,7 +208,8 @@ struct SettingLevels {
         return texts.map { Secrets.masking(queries, in: $0) }
     }
 
-    /// Paths are called by the parts that tell them apart: `checkpoint-500` for `/runs/a/checkpoint-500/unet,official`.
+    /// Returns a label for each value. Paths are shortened to the parts that differ: `checkpoint-500` for
+    /// `/runs/a/checkpoint-500/unet,official`.
     private static func labels(of setting: GivenSetting) -> [String] {
         let texts = setting.values.map { $0.text.isEmpty ? "none" : VariantSetting.text(ofNumber: $0.text) }
         guard arePaths(texts, of: setting) else { return maskingLinks(in: texts) }

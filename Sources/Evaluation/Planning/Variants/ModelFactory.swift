@@ -14,28 +14,29 @@ protocol ModelFactory {
     func setting(withAlias alias: String) -> String?
     /// The parts that an ablation can switch off.
     var components: [ModelComponent] { get }
-    /// - Parameter values: by `settingNames`.
+    /// Builds the generator for values whose keys are among `settingNames`.
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator
-    /// What `build` has made of these values, with other components.
+    /// Returns the generator that `build` has made for these values, with the components of `row` switched off.
     mutating func ablate(_ built: BuiltGenerator, _ values: SettingValues, to row: Ablation) throws
         -> BuiltGenerator
 }
 
+/// A generator that a `ModelFactory` has built, with the facts that its variant records.
 struct BuiltGenerator {
     var generator: any VideoGenerator
-    /// Equal for the generators of one factory that share their loaded networks.
+    /// A number that is equal for the generators of one factory that share their loaded networks.
     var networks: Int
-    /// What it runs with, where its identity does not say so in the user's words.
+    /// The settings that it runs with, where its identity does not have them in the user's terms.
     var values: [VariantSetting]
-    /// About sources of weights that supply nothing.
+    /// The warnings about sources of weights that supply nothing.
     var warnings: [String] = []
     /// Settings that it says it cannot use.
     var ignored: [String] = []
-    /// nil unless its U-Net is a checkpoint of the user's.
+    /// The checkpoint of its U-Net if that is the user's, and otherwise nil.
     var checkpoint: VariantSetting.Checkpoint?
 }
 
-/// The variants of a bundled generator share their networks as far as they have the same weights.
+/// Builds the variants of a built-in generator. Variants with the same weights share their networks.
 struct BundledFactory: ModelFactory {
     private struct Networks: Hashable {
         var weights: String
@@ -174,7 +175,7 @@ extension BundledGenerator {
     }
 }
 
-/// Each variant of a custom model is a program with other options.
+/// Builds the variants of a custom model. Each is the same script with other options.
 struct CustomFactory: ModelFactory {
     private let path: String
     private let programs: ExternalPrograms
@@ -276,7 +277,8 @@ struct CustomFactory: ModelFactory {
     }
 }
 
-/// The authors' PyTorch code. Each variant is planned as one of the bundled generator, whose weights and settings the adapter gets.
+/// Builds variants that run the ConsistI2V authors' PyTorch code. Each is planned with the built-in generator, whose weights
+/// and settings are then passed to the adapter script.
 struct ReferenceFactory: ModelFactory {
     /// Settings that the bundled generator turns into others.
     private static let resolvedSettings = ["preset", VariantSetting.stopFrequency, VariantSetting.weights]

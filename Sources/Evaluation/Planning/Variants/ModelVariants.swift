@@ -13,14 +13,15 @@ struct ModelVariants {
         var row: Ablation
     }
 
+    /// A variant before it gets its name and its recorded settings.
     private struct VariantDraft {
         var built: BuiltGenerator
-        /// Without the factors that have no effect in this variant, such as τ without FrameInit.
+        /// The levels of its factors, except those that have no effect in this variant, such as τ without FrameInit.
         var choices: [Choice]
         var values: SettingValues
         /// Which components the ablation switches off.
         var row: Ablation
-        /// What it runs with, by name.
+        /// The settings that it runs with, by name.
         var settings: [String: String]
         var isDefault = false
     }
@@ -65,7 +66,7 @@ struct ModelVariants {
         given = settings
     }
 
-    /// A list of values for a switch such as `no-frameinit` is an ablation.
+    /// Crosses the rows with the values of a switch such as `no-frameinit`, because varying a switch is an ablation.
     private static func rows(
         _ rows: [Ablation], varying component: ModelComponent, among components: [ModelComponent],
         _ setting: GivenSetting
@@ -103,7 +104,9 @@ struct ModelVariants {
         var warnings: [String] = []
     }
 
-    /// - Parameter defaults: the origins of values that nobody gave, by name and value.
+    /// Builds all variants.
+    ///
+    /// - Parameter defaults: returns the origin of a value that nobody has given.
     func plan(
         with factory: inout some ModelFactory, defaults: (VariantSetting) -> VariantSetting.Origin
     ) throws -> Planned {
@@ -181,7 +184,7 @@ struct ModelVariants {
         }
     }
 
-    /// The first factor changes most slowly.
+    /// All combinations of the factors' levels. The first factor changes most slowly.
     private var combinations: [[Choice]] {
         factors.reduce([[]]) { combinations, factor in
             combinations.flatMap { choices in
@@ -246,7 +249,7 @@ struct ModelVariants {
     }
 }
 
-// Names and recorded settings.
+// Names the variants and records their settings.
 extension ModelVariants {
     private func variant(
         _ variant: VariantDraft, of model: String, _ defaults: (VariantSetting) -> VariantSetting.Origin
@@ -269,7 +272,7 @@ extension ModelVariants {
         return planned.avoiding(negativePrompt?.value.text ?? "")
     }
 
-    /// ` (text-guidance 4, steps 10)`
+    /// Returns the end of a variant's name, such as ` (text-guidance 4, steps 10)`.
     private static func suffix(_ choices: [Choice]) -> String {
         let parts = choices.map {
             "\($0.factor == VariantSetting.weights ? "weights" : $0.factor) \($0.level.label)"

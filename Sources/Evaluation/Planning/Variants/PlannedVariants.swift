@@ -5,11 +5,11 @@ import Foundation
 /// The variants of a run: generators, finished videos, and the real clips that a test set draws.
 struct PlannedVariants {
     var variants: [PlannedVariant]
-    /// With those that the command has not selected.
+    /// All variants, including those that the command has not selected.
     let all: [PlannedVariant]
     /// The format of generated videos; without any, the test set's.
     private(set) var settings: TestSetProtocol
-    /// What was guessed about their design.
+    /// The notes on guessed factors and on the baseline.
     var notes: [Note]
 
     init(_ sources: RunSources, _ configuration: RunConfiguration) throws {
