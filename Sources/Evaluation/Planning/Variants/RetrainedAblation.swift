@@ -74,7 +74,7 @@ extension PlannedVariant {
     /// The name of the bundled model, or that of the adapter for the authors' code.
     fileprivate var codeTitle: String { custom?.title ?? ConsistI2VGenerator.descriptor.title }
 
-    /// Without the weights, the components and their flags, and the settings that exist only with a component.
+    /// The settings other than the weights, the components and their flags, and those that exist only with a component.
     private var otherSettings: [VariantSetting] {
         let components = (abilities?.components ?? []).flatMap { [$0.name, $0.option] }
         let ignored = ModelVariants.frameInitSettings.union(components + [VariantSetting.weights])

@@ -2,7 +2,7 @@ import Records
 import Workers
 
 extension RunConfiguration {
-    /// Looks at everything that is recorded: also at values that no model takes, and at the comments of the plan.
+    /// Throws if anything that is recorded contains a key or password, including unused values and the comments of the plan.
     ///
     /// - Throws: `WorkerError.secret`, `RunnerError.option`.
     package func rejectSecrets() throws {

@@ -16,7 +16,7 @@ package struct SettingResolver {
         self.testSetSettings = testSetSettings
     }
 
-    /// Everything that was given for a model, the weakest first.
+    /// Returns all settings that were given for a model, the weakest first.
     func all(for choice: ChosenGenerator) -> [GivenSetting] {
         let isCustom = choice.bundled == nil
         // A variant's own `options` replace those of the run.
@@ -54,7 +54,7 @@ package struct SettingResolver {
         } ?? [common]
     }
 
-    /// Where a lone U-Net looks for the rest of its model: in the generator's weights that it replaces, then in the run's.
+    /// Returns the sources for the parts that a U-Net checkpoint lacks: the weights that it overrides, then those of the run.
     package func otherWeights(of choice: ChosenGenerator, before common: String) -> WeightChoice {
         let replaced = all(for: choice).filter { $0.name == VariantSetting.weights }.dropLast().reversed()
         let texts = replaced.filter { !$0.isFactor && !$0.values[0].isDefault }.map(\.values[0].text)
@@ -84,7 +84,7 @@ package struct SettingResolver {
     }
 }
 
-/// What a test set says about generating: the negative prompt of its definition, and columns of its manifest.
+/// The generator settings of a test set: the negative prompt of its definition, and columns of its manifest.
 struct TestSetSettings {
     private(set) var settings: [GivenSetting] = []
     /// Names the columns that are not used.
@@ -119,7 +119,7 @@ struct TestSetSettings {
 }
 
 extension ChosenGenerator {
-    /// nil for a custom model.
+    /// The type of the built-in generator, or nil for a custom model.
     package var bundled: (any BundledGenerator.Type)? { GeneratorRegistry.all.first { $0.id == id } }
 
     /// The bundled generator whose weights and settings it takes: itself, or ours for the authors' PyTorch code.

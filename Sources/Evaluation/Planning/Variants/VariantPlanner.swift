@@ -21,12 +21,12 @@ struct VariantPlanner {
             planned.variants.first?.variant.model ?? planned.variants.first?.variant.id ?? choice.id
         }
 
-        /// nil for a setting that it does not have.
+        /// Returns the model's own name for a setting, or nil if it has no such setting.
         func ownName(of setting: GivenSetting) -> String? {
             factory.settingNames.spelt(like: setting.name) ?? factory.setting(withAlias: setting.name)
         }
 
-        /// Equal for the names of one setting.
+        /// Returns a key that is equal for a setting and its aliases.
         func key(of setting: GivenSetting) -> Spelling { Spelling(ownName(of: setting) ?? setting.name) }
 
         /// Decides between a setting and its aliases. The stronger source wins, and in one source the model's own name does.
@@ -46,7 +46,7 @@ struct VariantPlanner {
         }
     }
 
-    /// In the order of the models.
+    /// The variants, in the order of the models.
     private(set) var variants: [PlannedVariant] = []
     private(set) var warnings: [String] = []
     /// Options of the command line that no video is generated with.
@@ -170,7 +170,7 @@ struct VariantPlanner {
         }
     }
 
-    /// A program keeps the name that it gives itself. Entries of a plan that would share one are told apart by their settings.
+    /// Renames plan entries whose scripts give themselves the same name, by adding their settings.
     private func nameRepeatedPrograms(_ models: inout [Model]) throws {
         let owners = Dictionary(grouping: models.flatMap(\.planned.variants), by: \.variant.id)
         for index in models.indices {
@@ -188,7 +188,7 @@ struct VariantPlanner {
         }
     }
 
-    /// Where a bundled generator has a value from that was not given as a setting.
+    /// Returns the origin of a built-in generator's value that was not given as a setting.
     private func origin(ofDefault setting: VariantSetting) -> VariantSetting.Origin {
         if setting.name == VariantSetting.weights {
             return configuration.weights == nil ? .testSet : configuration.weightsOrigin
@@ -239,9 +239,10 @@ struct VariantPlanner {
     }
 }
 
-// Settings that cannot take effect.
+// Checks for settings that cannot take effect.
 extension VariantPlanner {
-    /// A setting that no model has is probably misspelt. Only the command line's options of bundled generators cannot be.
+    /// Throws for a setting that no model has, which is probably misspelt. The command line's options of built-in generators
+    /// are exempt.
     private func requireKnownSettings(_ models: [Model]) throws {
         let bundled = models.first { $0.choice.bundled != nil && !$0.isControl }
         let offered = models.flatMap(\.offered) + configuration.settings.filter(\.isForCustomModels)
@@ -287,7 +288,7 @@ extension VariantPlanner {
             found: name, advice: "Options of bundled models have names of their own, such as --steps.")
     }
 
-    /// Rows of one table are told apart by their names, so they should not be the same videos.
+    /// Throws if two variants with different names would generate the same videos.
     private func requireDifferentVariants(_ models: [Model]) throws {
         var names: [GeneratorIdentity?: String] = [:]
         for model in models {
