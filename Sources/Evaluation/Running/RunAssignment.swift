@@ -1,8 +1,8 @@
 import Analysis
 import Store
 
-/// What a command decides about one of its plans: where the run belongs, which part of it to work on, and where else to look for
-/// finished work. None of it changes a number, and none of it is known while a single plan is made.
+/// The decisions of a command about one of its plans: the run's role in the experiment, which variants to work on, and where
+/// else to look for finished work. They change no number, and are not known while a single plan is resolved.
 package struct RunAssignment: Sendable {
     package var role: ExperimentRole
     /// Positions of the variants that the command works on and answers for. Without a selection, it works on all.

@@ -23,7 +23,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     public var generationSeconds: Double?
     /// Seconds needed for scoring; nil where this machine lacks the device.
     public var scoringSeconds: Double?
-    /// Variants whose generation is in no estimate: programs of the user's that have made no video yet.
+    /// The variants whose generation time is not included: custom models that have made no video yet.
     public var untimed: [String] = []
     /// Scoring time by network, slowest first.
     package var networks: [NetworkCost] = []
@@ -41,9 +41,9 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     package struct NetworkCost: Sendable, Hashable, Codable {
         package var network: String
         package var seconds: Double
-        /// What it may take less, for videos that move or show few objects.
+        /// The seconds that it may take less, for videos that move or show few objects.
         package var fewerSeconds: Double?
-        /// What it may take beyond that, for videos that stand still or show many objects.
+        /// The seconds that it may take more, for videos that are static or show many objects.
         package var furtherSeconds: Double?
         package var metrics: [String]
 
@@ -52,15 +52,19 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         }
     }
 
+    /// Estimates the remaining work of a single plan.
+    ///
     /// - Parameters:
-    ///   - store: what is there already; its timings are better than any estimate.
-    ///   - others: stores whose features a new one would take over.
-    ///   - jobs: how many videos are scored at once; nil for as many as are good for this machine.
+    ///   - store: the database of finished work. Its timings are better than any estimate.
+    ///   - others: databases whose features the run would copy.
+    ///   - jobs: how many videos are scored in parallel; nil for a number that suits this machine.
     /// - Throws: `StoreError`.
     package init(_ resolved: ResolvedPlan, store: Store?, others: [Store] = [], jobs: Int? = nil) throws {
         try self.init(resolved, store: store, others: others, jobs: jobs, shared: PlannedVideos.Shared())
     }
 
+    /// Estimates the remaining work of one of a command's plans.
+    ///
     /// - Parameters:
     ///   - shared: videos that earlier plans of the same command generate.
     ///   - relatedStores: paths of other results whose scores the run takes.
@@ -118,7 +122,7 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
 }
 
 extension PlanEstimate {
-    /// Says so if the work will not fit into the memory that this process may use.
+    /// Returns a warning if the work will not fit into the memory that this process may use.
     ///
     /// - Parameter usable: in bytes; by default what the process has and can still get.
     package func memoryWarning(usable: Int = ProcessMemory.resident + ProcessMemory.available) -> String? {
@@ -200,7 +204,7 @@ extension PlanEstimate {
         return open
     }
 
-    /// As many as matrix products do in the time of all stages of a video.
+    /// Converts the cost of all stages of one video to the number of matrix-product operations that take the same time.
     private static func operations(of cost: GenerationCost) -> Double {
         // A generated first frame is mostly the work of another U-Net.
         let firstFrame = cost.stages["first_frame"]?.operations ?? 0
@@ -225,7 +229,7 @@ extension PlanEstimate {
         }
     }
 
-    /// Seconds for videos of one variant; nil if nobody knows.
+    /// Returns the seconds for `count` videos of one variant, or nil if neither timings nor a cost are known.
     ///
     /// - Parameter measured: the seconds of those that it has made.
     private static func generationSeconds(
@@ -253,12 +257,12 @@ extension PlanEstimate {
         return Double(loaded.count) * tokenizerSeconds + Double(bytes) / ScoringEstimate.loadedBytesPerSecond
     }
 
-    /// To encode a video and read it back; to render a real clip of the demo; to read the vocabulary.
+    /// Typical seconds to encode a pixel and read it back, to render a real clip of the demo, and to load the vocabulary.
     private static let writingSecondsPerPixel = 4e-7
     private static let realClipSeconds = 0.2
     private static let tokenizerSeconds = 0.2
 
-    /// Of all frames of one video.
+    /// Returns the number of pixels in all frames of one video.
     private static func pixels(of resolved: ResolvedPlan, variantIndex: Int) -> Int {
         let settings = resolved.plan.testSet.settings
         let (frames, width, height) =
@@ -275,7 +279,7 @@ extension PlanEstimate {
         return Compute.current.device == .cpu ? max(generator, networks) : generator + networks
     }
 
-    /// What a generator holds; only one is kept at a time.
+    /// Returns the bytes that a variant's generator needs. Only one generator is in memory at a time.
     private static func generatorMemory(_ resolved: ResolvedPlan, variantIndex: Int) -> Int {
         guard let cost = resolved.sources[variantIndex].cost else { return 0 }
         // The feature maps of a forward pass take about 1.5 GiB for 16 frames of 256×256.
@@ -306,7 +310,7 @@ extension PlanEstimate {
         return Int(perPixel * Double(all))
     }
 
-    /// Of one video.
+    /// Returns the approximate size of one video's features.
     private static func featureBytes(_ resolved: ResolvedPlan, frames: Int) -> Int {
         Set(resolved.metrics.flatMap(\.descriptor.allFeatures)).count * frames * 768 * 4
     }

@@ -9,11 +9,11 @@ import Store
 import StoredWork
 import Tensor
 
-/// How long it takes to score what the stores lack: networks, decoding, values of sets.
+/// Estimates the time of the missing scores, from the networks, the decoding and the distribution metrics.
 struct ScoringEstimate {
     private let resolved: ResolvedPlan
     private let store: Store?
-    /// Videos without scores.
+    /// The number of videos that lack scores.
     private let unscored: Double
     /// The metrics that some sample can have.
     private let metrics: [any Metric]
@@ -23,7 +23,7 @@ struct ScoringEstimate {
     /// Reference videos and real clips, which may be far larger.
     private var real: Workload?
 
-    /// Of a typical video.
+    /// The length of a typical video.
     var frames: Int { scored.frames }
 
     /// - Parameters:
@@ -130,7 +130,8 @@ struct ScoringEstimate {
         }.sorted { ($0.seconds, $1.network) > ($1.seconds, $0.network) }
     }
 
-    /// What a video adds to the run, from the mean time of one in earlier plans; nil where the network had other work in any.
+    /// Returns the seconds that one video adds, from the mean in earlier plans. Returns nil if the network had other work in
+    /// any of them.
     private func perVideo(_ mean: Double, of network: String, _ keys: [FeatureKey], in plans: [RunPlan])
         -> Double?
     {
@@ -151,12 +152,12 @@ struct ScoringEstimate {
     }
 
     static let loadedBytesPerSecond = 1e9
-    /// To claim a video and to commit its scores.
+    /// The seconds to claim a video and commit its scores.
     private static let storingSeconds = 0.003
-    /// To begin a run and to write a small report, with a table and a chart for each metric.
+    /// The seconds to begin a run and write a small report, with a table and a chart for each metric.
     private var reportSeconds: Double { 0.27 + 0.03 * Double(metrics.count) }
 
-    /// Seconds for everything.
+    /// Returns the total seconds of scoring, including those of `networks`.
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
         var computing = networks.reduce(0) { $0 + $1.seconds }
         // Values of sets that no new video changes are there already.
@@ -183,7 +184,7 @@ struct ScoringEstimate {
     }
 }
 
-/// Videos that are taken to be alike, and what is to be done with them.
+/// A group of videos that are assumed to have one format, with the amount of work that they need.
 private struct Workload {
     struct File {
         let path: String
@@ -199,7 +200,7 @@ private struct Workload {
         }
     }
 
-    /// Those that are there already.
+    /// The videos that already exist.
     let files: [File]
     /// Their mean size and length.
     private(set) var form: VideoMetadata
@@ -211,13 +212,15 @@ private struct Workload {
 
     var frames: Int { max(1, form.frames ?? 16) }
 
-    /// A few from all over the list: videos of one size often lie side by side.
+    /// A few evenly spaced files. They are spread because videos of one size are often adjacent in the list.
     private var typical: [File] {
         let count = min(files.count, 8)
         return (0..<count).map { files[$0 * files.count / count] }
     }
 
-    /// - Parameter looks: whether the files say what they are like. They are opened only where the store knows none.
+    /// Finds the mean format of the files, or takes `form`.
+    ///
+    /// - Parameter looks: whether to measure the files. They are opened only if the database knows none of them.
     init(_ files: [File], like form: VideoMetadata, looks: Bool, _ store: Store?) throws {
         (self.files, self.form) = (files, form)
         guard looks else { return }
@@ -240,7 +243,7 @@ private struct Workload {
         if !frames.isEmpty { self.form.frames = frames.reduce(0, +) / frames.count }
     }
 
-    /// nil for a file that cannot be read: it fails, with its reason, when it is scored.
+    /// Returns the result of `body`, or nil for a file that cannot be read. That error is reported when the file is scored.
     private static func tried<Value>(_ file: File, _ decoder: GuardedDecoder?, _ body: () throws -> Value)
         -> Value?
     {
@@ -272,8 +275,8 @@ private struct Workload {
         }
     }
 
-    /// Decoding takes 5 to 100 ns a pixel, by codec, processor and above all bit rate. Where that matters, the file of the middle
-    /// size is tried.
+    /// Returns the seconds of decoding. That takes 5 to 100 ns a pixel, depending on codec, CPU and above all bit rate. If the
+    /// time matters, the file of median size is decoded as a trial.
     ///
     /// - Parameter computing: seconds of the other work.
     func decodingSeconds(beside computing: Double, _ store: Store?) throws -> Double {

@@ -8,7 +8,7 @@ final class BackgroundWork: Sendable {
     private let threads = DispatchGroup()
     private let firstError = Mutex<(any Error)?>(nil)
 
-    /// The callers see to it that what a body shares with other threads is guarded.
+    /// Callers must guard whatever a body shares with other threads.
     private struct Body: @unchecked Sendable { let run: () throws -> Void }
 
     /// Runs `body` on a new thread, with the settings of the calling one. The threads mostly wait for processes and files, so
@@ -37,7 +37,7 @@ final class BackgroundWork: Sendable {
         }
     }
 
-    /// - Throws: `CancellationError` once any thread has failed.
+    /// Throws `CancellationError` if any thread has failed.
     func check() throws {
         if firstError.withLock({ $0 != nil }) { throw CancellationError() }
     }

@@ -19,11 +19,11 @@ final class FailureStreaks {
         var ofVariants: [Int: Streak] = [:]
         var ofModels: [String: Streak] = [:]
         var stopped: Set<Int> = []
-        /// Unlike a streak, this does not end with a success.
+        /// The variants whose script or checkpoint has changed. Unlike a streak, this does not end with a success.
         var changed: Set<Int> = []
     }
 
-    /// Failures in a row after which a variant is given up: if it has no video yet, and if it has.
+    /// A variant is given up after `firstVideos` failures in a row if it has no video yet, and after `laterVideos` otherwise.
     private static let firstVideos = 5
     private static let laterVideos = 20
     private static let leastSamples = 3

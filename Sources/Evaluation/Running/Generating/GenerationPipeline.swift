@@ -19,11 +19,11 @@ package final class GenerationPipeline {
     private let images: InputImages
     private let scorer: VideoScorer
     private let logs: String
-    /// Keeps its size from one call of `complete` to the next.
+    /// The schedule of rounds. It keeps its round size from one call of `complete` to the next.
     private var rounds: GenerationRounds?
 
     // The state of one call of `complete`.
-    /// The videos that are generated, by their row. Two variants may share one.
+    /// The videos to generate, by their database id. Two variants may share one video.
     private var addresses: [Int64: [VideoAddress]] = [:]
     /// Videos that exist and may lack scores.
     private var unscored: Set<VideoAddress> = []
@@ -96,7 +96,7 @@ package final class GenerationPipeline {
 // MARK: - Who needs the GPU
 
 extension ResolvedPlan {
-    /// For the metrics' networks, or for a custom metric, of which that is unknown.
+    /// Whether scoring may use the GPU. That is assumed for any custom metric.
     fileprivate var scoringMayNeedGPU: Bool {
         Compute.current.device != .cpu && hasNetworks || !customMetrics.isEmpty
     }
@@ -112,7 +112,8 @@ extension GenerationPipeline {
 
     private var freesGPUForScoring: Bool { resolved.freesGPUForScoring }
 
-    /// Lets a model have the memory to itself, so that its measured peak does not depend on the round either.
+    /// Unloads other networks before a model generates, so that it has the memory to itself and its measured peak does not
+    /// depend on the round.
     private func makeRoom(forBundledModel isBundled: Bool) {
         resolved.features.unload()
         if isBundled ? usesGPU : freesGPUForScoring {
@@ -128,7 +129,8 @@ extension GenerationPipeline {
     /// Smaller networks fit into the working memory that a full-size model leaves idle, so it need not be loaded again for them.
     private static let largeNetworkBytes = 1 << 30
 
-    /// On a CPU, loading a model again takes seconds, while it would add gigabytes to the peak beside large networks.
+    /// Unloads the generator before large networks score on a CPU. Loading it again takes seconds, whereas keeping it would add
+    /// gigabytes.
     private func makeRoomForScoring() {
         guard !usesGPU else { return }
         let features = resolved.applicableMetrics.flatMap(\.descriptor.allFeatures)

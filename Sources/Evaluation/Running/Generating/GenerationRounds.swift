@@ -15,13 +15,13 @@ package struct GenerationRounds {
     private var isGrowing = true
     private var previousSecondsPerVideo: Double?
 
-    /// Rounds grow at least until one variant's share takes this long, and never beyond the second.
+    /// Rounds grow at least until one variant's share takes `shortSeconds`, and stop growing at `longSeconds`.
     private static let shortSeconds = 300.0
     private static let longSeconds = 1800.0
     private static let mostParts = 16
 
     /// - Parameters:
-    ///   - category: of a sample, by its id. Categories take turns, so that early numbers speak of all of them.
+    ///   - category: returns the category of a sample id. Categories take turns, so that early results cover all of them.
     ///   - batch: videos that the generator makes together.
     package init(_ missing: [RunVideo], category: (String) -> String, referenceVariantIndex: Int?, batch: Int)
     {
@@ -85,7 +85,7 @@ package struct GenerationRounds {
     }
 }
 
-/// A video of a run, whatever row the store has for it.
+/// Identifies a video of a run by variant, sample and seed, independently of its id in the database.
 package struct VideoAddress: Hashable {
     var variantIndex: Int
     var sample: String

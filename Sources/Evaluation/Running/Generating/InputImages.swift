@@ -14,7 +14,7 @@ final class InputImages {
 
     private struct Prepared {
         var png: [UInt8]
-        /// For the comparison with the first frames of its videos.
+        /// A grey copy, for comparing the image with the first frames of its videos.
         var grey: GreyImage
     }
 

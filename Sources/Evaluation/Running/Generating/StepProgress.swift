@@ -1,6 +1,6 @@
 /// How far a built-in model has come with the videos that it generates together.
 package struct StepProgress: Sendable, Hashable {
-    /// What messages call the videos.
+    /// The name of the videos in messages.
     package var label: String
     package var videos = 1
     /// Number of finished steps.
@@ -19,7 +19,7 @@ package struct StepProgress: Sendable, Hashable {
         self.seconds = seconds
     }
 
-    /// Decoding the frames comes after the last step, and takes about as long as one.
+    /// The number of steps plus one, because decoding the frames comes after the last step and takes about as long as one.
     private var stepsWithDecoding: Double { Double(steps + 1) }
 
     /// The work so far, as a number of whole videos.

@@ -23,7 +23,8 @@ package struct VideoFiles {
     /// Removes the half-written files of killed processes.
     package func removeAbandoned() { PartialFile.removeAbandoned(in: videoRoot, isDeep: true) }
 
-    /// The path follows from the video's key, never from what a store already holds, so shards agree on it.
+    /// Returns the path of a video. It follows from the video's key, never from what a database already holds, so shards agree
+    /// on it.
     func path(of video: RunVideo) throws -> String {
         let plan = resolved.plan
         let variant = plan.variants[video.variantIndex]
@@ -46,8 +47,8 @@ package struct VideoFiles {
         resolved.plan.variants[video.variantIndex].weightsLabel.map { "Made with \($0)." }
     }
 
-    /// Where a video is written: at its path, or beside it where a file lies that the store does not know. That may be the
-    /// user's, or what a killed run had not recorded yet and a GPU or program now makes with other bytes.
+    /// Returns `path`, or a numbered name next to it if a file is already there. That file may be the user's, or one that a
+    /// killed run had not recorded yet and that a GPU or script now generates with other bytes.
     private static func freePath(for path: String) -> String {
         let ending = (path as NSString).pathExtension
         var (target, number) = (path, 1)
@@ -83,7 +84,7 @@ package struct VideoFiles {
         try finish(runVideo, video, file, times, writing: share.uptime() - begin, peakMemory: peakMemory)
     }
 
-    /// Makes a long video straight into its file; what an interrupted run has left of it is taken up.
+    /// Generates a long video directly into its file, and resumes from the chunks that an interrupted run has left.
     func stream(
         _ runVideo: RunVideo, _ request: GenerationRequest, with generator: any StreamingGenerator,
         to path: String,
@@ -122,7 +123,7 @@ package struct VideoFiles {
         try finish(
             runVideo, video, file, GenerationTimes(of: video, waiting: waiting), writing: 0,
             peakMemory: ProcessMemory.peak)
-        // Only now, so that hours of work survive a kill before. Parts that stay take room and do no harm.
+        // The parts are removed last, so that hours of work survive an earlier kill. Leftover parts only take up space.
         try? generator.discardParts(of: path)
     }
 
@@ -139,7 +140,7 @@ package struct VideoFiles {
         return try recorded(target, for: path, file.frames, file.width, file.height, framesPerSecond)
     }
 
-    /// Describes a written video. Where its own path has the same bytes, that file is it.
+    /// Describes a written video. If `path` already has the same bytes as `target`, that file is used and `target` is removed.
     private func recorded(
         _ target: String, for path: String, _ frames: Int, _ width: Int, _ height: Int,
         _ framesPerSecond: Double
@@ -209,7 +210,8 @@ package struct VideoFiles {
         }
     }
 
-    /// Divides the time of each worker's first video, where the worker has not said when it had loaded its model.
+    /// Splits the time of each worker's first video into loading and generating, if the worker has not reported when it had
+    /// loaded its model.
     ///
     /// Such a video is taken to have cost as much as the variant's others on average, and the rest to be loading. It keeps
     /// its whole time as loading while there are no others.
@@ -235,17 +237,18 @@ package struct VideoFiles {
 }
 
 extension GenerationTimes {
-    /// What bundled generators call the stage in which they load their networks.
+    /// The name of the stage in which built-in generators load their networks.
     fileprivate static let loadingStage = "load"
 
-    /// Of a video that was generated in this process.
+    /// Makes the times of a video that was generated in this process.
     init(of video: GeneratedVideo, waiting: Double) {
         let loading = video.seconds[Self.loadingStage] ?? 0
         self.init(waiting: waiting, loading: loading, generating: max(0, video.duration - loading))
     }
 }
 
-/// Where the videos of a system lie: `videos/<system>-<hash>/<sample>-<hash of its inputs>-seed<seed>.<extension>`.
+/// The folder of one variant's videos. Their paths are `videos/<variant>-<hash>/<sample>-<hash of
+/// inputs>-seed<seed>.<extension>`.
 struct VideoFolder {
     private let path: String
     private let fileExtension: String

@@ -14,7 +14,7 @@ package final class VideoIntake {
     let background = BackgroundWork()
     let queue: StoringQueue
     private let streaks: FailureStreaks
-    /// Rows of the videos that are stored, have failed or were skipped, since they were last asked for.
+    /// The ids of the videos that were stored, have failed or were skipped since the last call of `takeSettled`.
     private let settled = Mutex<[Int64]>([])
 
     package init(run: RecordedRun, share: SharedWork, videoRoot: String) throws {
@@ -59,7 +59,7 @@ package final class VideoIntake {
         return isNeeded
     }
 
-    /// - Throws: `CancellationError` after an interruption, or after an error on another thread.
+    /// Throws `CancellationError` after an interruption, or after an error on another thread.
     func check() throws {
         try share.interruption.check()
         try background.check()

@@ -8,7 +8,8 @@ import Store
 import StoredWork
 import Tensor
 
-/// Makes videos in this process: those of bundled generators, and a test set's real clips. For one thread at a time.
+/// Makes videos in this process: those of built-in generators, and a test set's real clips. Only one thread may use it at a
+/// time.
 final class VideoMaker {
     private let intake: VideoIntake
     private let decoder: GuardedDecoder
@@ -179,7 +180,7 @@ final class VideoMaker {
 private final class LoadedGenerator {
     private let resolved: ResolvedPlan
     private var current: (variantIndex: Int, generator: any VideoGenerator)?
-    /// By variant, where a larger batch has not fitted into the device's memory.
+    /// The largest batch size of each variant for which a larger batch has not fitted into the device's memory.
     var largestBatches: [Int: Int] = [:]
 
     init(_ resolved: ResolvedPlan) { self.resolved = resolved }

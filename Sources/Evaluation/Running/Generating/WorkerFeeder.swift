@@ -14,7 +14,7 @@ final class WorkerFeeder {
     private let intake: VideoIntake
     private let images: InputImages
     private let logs: String
-    /// By variant.
+    /// The custom model of each variant, by its index.
     private let generators: [Int: ExternalGenerator]
     private let pool: WorkerPool
     private let workers: Int
@@ -23,7 +23,7 @@ final class WorkerFeeder {
 
     private var run: RecordedRun { intake.run }
 
-    /// nil if no video is of a custom model.
+    /// Returns nil if none of the videos belongs to a custom model.
     ///
     /// - Parameter order: the videos of each sample and seed.
     init?(_ order: [[RunVideo]], _ intake: VideoIntake, images: InputImages, logs: String) {
@@ -132,7 +132,8 @@ final class WorkerFeeder {
         }
     }
 
-    /// nil if the worker is not needed: an earlier command has left the video, or its input image cannot be read.
+    /// Prepares the request for a video. Returns nil if none is needed, because an earlier command has left the video or its
+    /// input image cannot be read.
     private func job(for video: RunVideo, _ generator: ExternalGenerator) throws -> Job? {
         do {
             let path = try intake.files.path(of: video)

@@ -26,7 +26,7 @@ package struct WorkerSchedule<Model: Hashable> {
         var model: Model
         var variants: [VariantQueue] = []
         var workers: Set<Int> = []
-        /// As one of its workers last reported.
+        /// The times of loading and generating that one of its workers last reported.
         var usage: WorkerPool.Usage?
 
         var position: Int { variants.map(\.position).min() ?? .max }
@@ -42,13 +42,13 @@ package struct WorkerSchedule<Model: Hashable> {
     private var end = Int.max
     private var endsWorkers = false
 
-    /// How many times as long as it took to load a model has to generate. This keeps loading at 4 % of the time, and below
-    /// 5 % with ending the previous process.
+    /// A worker keeps a model until it has generated for this many times its loading time. That keeps loading at 4 % of the
+    /// time, and below 5 % with ending the previous process.
     private static var payOff: Double { 24 }
 
     /// - Parameters:
     ///   - order: the videos of each sample and seed.
-    ///   - variant: of a variant, what its worker has loaded, and how many requests it takes together.
+    ///   - variant: returns, for a variant's index, the model that a worker has to load and the batch size.
     package init(_ order: [[RunVideo]], variant: (Int) -> (model: Model, batch: Int)) {
         let videos = order.enumerated().flatMap { position, runVideos in
             runVideos.map { Video(position: position, video: $0) }
@@ -67,7 +67,7 @@ package struct WorkerSchedule<Model: Hashable> {
 
     /// Divides the remaining videos anew, after a worker has shown that some variants cannot share a process.
     ///
-    /// - Parameter model: of a variant.
+    /// - Parameter model: returns the model for a variant's index.
     package mutating func regroup(model: (Int) -> Model) {
         divide(queues.flatMap(\.variants), model: model)
         for (worker, variantIndex) in lastVariants {

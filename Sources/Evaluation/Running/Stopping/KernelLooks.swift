@@ -8,8 +8,8 @@ import Statistics
 import Store
 import StoredWork
 
-/// The kernel distance of a variant at the planned tests of a stopping rule. The run and its stored values both use this, so the
-/// report finds the verdicts that the run stopped on.
+/// Computes a variant's kernel distance at each look, which is a planned interim test of a stopping rule. The run and its
+/// stored values both use this type, so the report finds the verdicts that the run stopped on.
 struct KernelLooks {
     private let rule: StoppingRule
     private let resolved: ResolvedPlan
@@ -23,7 +23,7 @@ struct KernelLooks {
         self.references = references
     }
 
-    /// At every test up to the one at which the variant has stopped.
+    /// Returns the looks up to the one at which the variant has stopped.
     func all(of variantIndex: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
         let taken = Set(sets.videos.filter { $0.variantIndex == variantIndex }.map(\.sample))
         let end = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
@@ -32,7 +32,7 @@ struct KernelLooks {
         }
     }
 
-    /// On the first `count` samples of the order; nil if too few of them have a video.
+    /// Returns the look at the first `count` samples of the order, or nil if too few of them have a video.
     func look(of variantIndex: Int, _ metric: UnpairedKernelMetric, after count: Int) throws
         -> SequentialKernelTest
         .Look?

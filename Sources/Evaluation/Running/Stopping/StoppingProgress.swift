@@ -11,9 +11,10 @@ import Tensor
 /// A test reads only the samples that are planned for it, whatever else the store has. So every process, and every repetition
 /// of the command, stops at the same point.
 package struct StoppingProgress {
+    /// A comparison of two variants in one metric that is not decided yet.
     private struct Question {
         var metric: MetricInfo
-        /// Positions in the plan.
+        /// The indices of the two variants in the plan.
         var variant: Int
         var baseline: Int
         var pair: StoppingRule.Pair
@@ -27,7 +28,7 @@ package struct StoppingProgress {
     /// The number of samples of the coming test.
     private var count = 0
     private var previousCount = 0
-    /// By variant: the number of samples with which it has stopped.
+    /// The number of samples after which each variant has stopped, by its index.
     private var ends: [Int: Int] = [:]
 
     package init(_ rule: StoppingRule, of plan: RunPlan) {

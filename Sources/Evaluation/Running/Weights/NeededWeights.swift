@@ -10,6 +10,7 @@ import StoredWork
 
 /// The published weights that runs need and that are not on this machine.
 package struct NeededWeights: Sendable {
+    /// A missing file, and what it is needed for.
     private struct Need: Sendable {
         var file: OfficialFile
         var metrics: [String]
@@ -25,10 +26,10 @@ package struct NeededWeights: Sendable {
     private let locator: WeightLocator
     /// Whether `--weights` alone would leave the generator's weights as they are.
     private var namesGeneratorWeights = false
-    /// Whether components are switched off. The small model does not depend on them, so it is no advice then.
+    /// Whether the run is an ablation. The small model does not depend on components, so it is not suggested then.
     private var isAblation = false
 
-    /// What runs need, for their metrics and generators.
+    /// Collects the missing weights of the metrics and generators of some runs.
     ///
     /// - Throws: `RunnerError.unknown` for metrics that do not exist.
     package init(
@@ -71,7 +72,7 @@ package struct NeededWeights: Sendable {
         }
     }
 
-    /// What a generator needs.
+    /// Collects the missing weights of one generator.
     ///
     /// - Parameter weights: as in `WeightChoice`; only `official` ones are downloaded.
     package init(
@@ -93,7 +94,7 @@ package struct NeededWeights: Sendable {
         }
     }
 
-    /// What several runs need, each file once.
+    /// Joins the missing weights of several runs, with each file once.
     package init(joining parts: [NeededWeights], locator: WeightLocator = .standard) {
         self.locator = locator
         namesGeneratorWeights = parts.contains(where: \.namesGeneratorWeights)
@@ -151,7 +152,7 @@ package struct NeededWeights: Sendable {
     /// Whether any of the files is there by now.
     package var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
 
-    /// Networks that nobody has published weights of are no files to fetch.
+    /// Adds the missing official files of a generator. Networks without published weights add none.
     private mutating func add(
         _ generator: String, weights: String, beside others: WeightChoice, options: GeneratorOptionValues
     ) {
@@ -221,7 +222,7 @@ package struct NeededWeights: Sendable {
         return "i2vbench weights fetch " + words.joined(separator: " ")
     }
 
-    /// `5 files, 1.2 GB`
+    /// A text such as `5 files, 1.2 GB`.
     package var summary: String {
         let size = (files.allSatisfy { $0.firstDownload.size != nil } ? "" : "about ") + ByteText.text(bytes)
         return "\(CountText.text(needs.count, "file")), \(size)"
@@ -234,8 +235,8 @@ package struct NeededWeights: Sendable {
         }
     }
 
-    /// Downloads what is missing. A metric's file that cannot be had, or arrives with wrong contents, costs that metric. A
-    /// generator's ends the run, so those come first.
+    /// Downloads the missing files. If a metric's file is unavailable or arrives with wrong contents, only that metric is lost.
+    /// For a generator's file that ends the run, so those are downloaded first.
     ///
     /// - Parameters:
     ///   - settings: servers and limits; nil for those of the environment, which may disable downloads.

@@ -10,7 +10,7 @@ import StoredWork
 import Synchronization
 import Tensor
 
-/// Which checks the user wants.
+/// The checks that the user has chosen with the environment variable `I2VBENCH_CHECKS`.
 package enum CheckChoice: String {
     /// Devices are compared with the CPU, and known answers are checked before long runs.
     case usual = ""
@@ -32,7 +32,7 @@ package enum CheckChoice: String {
 /// Compares each network's first results on a device with those of the CPU, and the single operations that the networks
 /// use. On the CPU, it compares generators in int16 with fp32. The cache remembers what has passed.
 package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
-    /// Lends the observer, which takes calls from one thread at a time.
+    /// Calls a closure with the observer, which takes calls from one thread at a time.
     package typealias Tell = ((any RunObserver) -> Void) -> Void
 
     private struct State {
@@ -129,7 +129,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         }
     }
 
-    /// What results are compared with.
+    /// The name, for messages, of what results are compared with.
     private var reference: String { device == .cpu ? "fp32" : "the CPU" }
 
     private func note(_ note: Note) { tell { $0.report(note) } }
@@ -152,7 +152,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         return result
     }
 
-    /// One file for each pass, so that the nodes of a cluster can share the cache.
+    /// Returns the cache file of a passed check. Each has its own, so that the nodes of a cluster can share the cache.
     private func path(of subject: [String]) -> String {
         let installation = (device.runner as? Accelerator)?.installation ?? []
         let key = installation + [device.kind, device.runner?.details ?? "", I2VBenchVersion.text] + subject
@@ -161,7 +161,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         ).path
     }
 
-    /// nil if the weights are not known.
+    /// Returns the cache file of a graph's check, or nil if its weights are not known.
     private func path(of graph: ComparedGraph) -> String? {
         graph.network.weights.map { path(of: [graph.network.name, $0, graph.part, graph.arithmetic]) }
     }
@@ -190,7 +190,8 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     }
 }
 
-// A network can hide a fault: attention that is wrong by 9 % changes the U-Net's output by about 1 %.
+// Checks single operations too, because a network can hide a fault: attention that is wrong by 9 % changes the U-Net's output
+// by about 1 %.
 extension DeviceChecker {
     /// Warns of the graph's operations that exceed their tolerance, and returns the failure if one is wrong.
     private func checkOperations(of graph: ComparedGraph, _ state: inout State) -> WrongDevice? {
@@ -217,7 +218,7 @@ extension DeviceChecker {
         return nil
     }
 
-    /// A single operation must not differ by more than rounding changes a whole network, so it has a network's limits.
+    /// Converts a finding so that the limits of a whole network apply to it: one operation must not differ by more than those.
     private func comparison(of finding: OperationCheck.Finding, in arithmetic: String) -> DeviceComparison {
         DeviceComparison(
             network: "the operation “\(finding.operation)”", weights: nil, device: device.kind,
@@ -257,6 +258,7 @@ extension DeviceChecker {
     }
 }
 
+/// The error for a device, or for int16 on a CPU, whose results differ too much from the reference.
 private struct WrongDevice: UserFacingError {
     let device: String
     let comparison: DeviceComparison

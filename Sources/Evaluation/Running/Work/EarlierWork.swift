@@ -6,7 +6,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// Finds what other stores of a results folder have finished of one plan, or of one shard of it.
+/// Finds and copies the videos of one plan, or of one shard of it, that other databases of the same results have finished.
 package struct EarlierWork {
     let resolved: ResolvedPlan
     private let part: RunPart
@@ -34,7 +34,7 @@ package struct EarlierWork {
         }
         let fresh = found.filter { own[$0.key] == nil }.values
         if !found.isEmpty {
-            // The files come first, because a store stands for the videos that it names.
+            // The files are copied first, because a database must not name videos that are not there.
             let source = VideoDirectory(inResults: path.parentFolder)
             let files = source.files(of: fresh.map(\.row.file.path).sorted())
             let renamed = try source.placeFiles(files, in: videos, linking: true)
@@ -79,7 +79,7 @@ package struct EarlierWork {
         return found
     }
 
-    /// What the features and findings of the videos, and of this part's reference videos, are stored under.
+    /// Returns the cache keys of the features and findings of the videos, and of this part's reference videos.
     func contents(of videos: [Video]) -> Set<String> {
         let inputs = PlannedInputs(resolved)
         var contents = videos.flatMap { video -> [String] in

@@ -8,12 +8,12 @@ import Store
 import StoredWork
 import Tensor
 
-/// Makes features of videos' frames: what the store lacks of a video, in one pass over it.
+/// Decodes a video once and computes the features of its frames that the database lacks.
 package struct FeatureReader {
     let cache: FeatureCache
     let networks: FeatureExtractors
     package let decoder: GuardedDecoder
-    /// Of videos that do not say.
+    /// The frame rate for videos that state none.
     let framesPerSecond: Double
     private let environment: RunEnvironment
 
@@ -26,29 +26,29 @@ package struct FeatureReader {
         decoder = try GuardedDecoder(cache.store, code: environment.codeVersion)
     }
 
-    /// What was found out about a video.
+    /// The results of one pass over a video.
     struct Pass {
-        /// Identifies what is seen of the file, and that together with its real clip.
+        /// The cache key of the frames that metrics see, and that of these frames together with the reference clip.
         let content: String
         let pair: String?
         let view: FrameView
-        /// Of the whole file, with the true number of frames.
+        /// The format of the whole file, with the true number of frames.
         var file: VideoMetadata
         fileprivate var made = VideoFeatureAccumulator.Result()
-        /// nil where the store had everything.
+        /// The time of decoding, or nil if the database had all features.
         var decodeSeconds: Double?
-        /// What changes numbers of the video without being visible.
+        /// The properties of the file that affect scores without being visible.
         var traits: [FileTrait] = []
-        /// Frames that a report would show, by place.
+        /// The frames that a report would show, by their number.
         var shown: [Int: RGBImage] = [:]
         var findings = PictureFindings()
-        /// nil where the store had everything, and for a set of images.
+        /// The inspector that has seen the frames. It is nil if nothing was decoded, and for a set of images.
         var inspector: PictureInspector?
 
-        /// Without an input image.
+        /// The events of the video, found without comparing it with an input image.
         var timeline: VideoTimeline? { inspector?.timeline }
 
-        /// Of what metrics see.
+        /// The format of the frames that metrics see.
         var metadata: VideoMetadata { view.metadata(of: file) }
         var wasDecoded: Bool { decodeSeconds != nil }
         /// The features that were made, or failed.
@@ -61,16 +61,18 @@ package struct FeatureReader {
         }
     }
 
-    /// Frames that go through the networks together, while as many are decoded.
+    /// The number of frames that go through the networks together, while the next batch is decoded.
     private static let batch = 16
 
+    /// Computes the missing features of a video. It is not decoded if its format is known and no feature is missing.
+    ///
     /// - Parameters:
     ///   - hash: SHA-256 of the file.
     ///   - clip: brings the video to this size, length and rate; nil leaves it as it is.
     ///   - view: the frames and the part of them that features are made of.
     ///   - known: what was found out about the file before; nil for nothing.
     ///   - keys: the features that are wanted.
-    ///   - real: what those of pairs compare the frames with.
+    ///   - real: supplies the reference frames for the features of paired metrics.
     /// - Throws: `MediaError` when the video cannot be read, and what loading a network throws.
     func read(
         _ path: String, hash: String, under clip: ClipSpec? = nil, view: FrameView,
@@ -90,7 +92,7 @@ package struct FeatureReader {
                 over: path, content, clip, view, frames: known?.frames, keys, beside: real)
             let miscounted = result.made.failures.filter { $0.value is UnexpectedFrameCount }.map(\.key)
             guard !miscounted.isEmpty else { return result }
-            // The container lied about its length, which chosen frames depend on; now the truth is known.
+            // The container stated a wrong length, on which the choice of frames depends. The true length is known now.
             let again = try pass(
                 over: path, content, clip, view, frames: result.file.frames, miscounted, beside: nil)
             result.made.found.merge(again.made.found) { $1 }
@@ -135,7 +137,9 @@ package struct FeatureReader {
         clip.map { SHA256.hex(of: "\(hash) \($0.storedID)".utf8) } ?? hash
     }
 
-    /// What is known of a video before its frames are read. Throws: `MediaError`.
+    /// Returns the format of a video without reading its frames.
+    ///
+    /// - Throws: `MediaError`.
     func metadata(of path: String, hash: String, under clip: ClipSpec?) throws
         -> VideoMetadata
     {

@@ -11,7 +11,7 @@ final class FramePairer {
     private var spec: ClipSpec
     private let matchesLength: Bool
     private let open: () throws -> ClipReader
-    /// Opened when the first frame is wanted.
+    /// The reader of the clip, which is opened when the first frame is needed.
     private var reader: ClipReader?
     private var framesSeen = 0
     private var pairs = 0
@@ -20,7 +20,7 @@ final class FramePairer {
 
     private var pairing: FramePairing { spec.pairing }
 
-    /// What is wrong with the clip is thrown when it is read, so that it costs the paired metrics alone.
+    /// Prepares the pairing. Errors of the clip are thrown only when it is read, so that they affect only the paired metrics.
     ///
     /// - Parameter content: `FrameView.content` of the video.
     init(_ video: VideoPairs.Video, content: String, in pairs: VideoPairs, _ decoder: GuardedDecoder) {
@@ -40,7 +40,7 @@ final class FramePairer {
         }
     }
 
-    /// Call it before the first frame of a video that `--protocol common` has reduced.
+    /// Makes the reference frames follow a reduction of `--protocol common`. Call it before the first frame.
     func follow(_ reduction: FrameReduction, ofVideoStarting firstFrame: RGBImage) {
         reduced = (reduction, firstFrame)
     }
@@ -60,7 +60,7 @@ final class FramePairer {
         return PairedFrame.joined(frame, real)
     }
 
-    /// Throws: `MetricError.unlikeClips` where the clip has ended before a video of so many frames.
+    /// Throws `MetricError.unlikeClips` if the clip has ended too early for a video of this length, or no frames were paired.
     func check(frames inFile: Int) throws {
         let frames = reduced?.reduction.spannedFrames ?? inFile
         if let reader, reader.hasEnded, !matchesLength || pairs == 0 {

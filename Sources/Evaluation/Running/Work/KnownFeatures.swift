@@ -10,14 +10,14 @@ typealias KnownFeatures = [FeatureKey: KnownFeature]
 struct KnownFeature {
     /// The feature, or why it could not be made.
     var tensor: Result<Tensor, any Error>
-    /// What computed it.
+    /// The name of the kernels that computed it.
     var kernels: String?
-    /// What the store is to keep.
+    /// The record to store, or nil if the feature came from the database.
     var fresh: FeatureRecord?
 }
 
 extension KnownFeatures {
-    /// Those that the store does not hold yet, in a fixed order.
+    /// The features that the database does not hold yet, in a fixed order.
     var fresh: [(key: FeatureKey, record: FeatureRecord)] {
         sorted { $0.key < $1.key }.compactMap { key, feature in feature.fresh.map { (key, $0) } }
     }

@@ -9,16 +9,17 @@ import Workers
 
 /// The videos and scores of a plan that its own database lacks, and that a neighbouring results folder may have.
 package struct MissingWork {
+    /// A video whose file or scores are missing.
     private struct Need {
         var video: RunVideo
-        /// What the own database has recorded under the video's key.
+        /// The file that this database has recorded under the video's key.
         var stored: VideoFile?
         var lacksFile: Bool
-        /// As `MetricInfo.column`.
+        /// The `MetricInfo.column` of each missing score.
         var missingScores: Set<String>
     }
 
-    /// A video of a neighbour that is missing here, or has scores that are.
+    /// A neighbour's video that is missing here, or that has scores which are missing here.
     package struct Offer {
         package var key: GenerationKey
         fileprivate var video: EarlierWork.Video
@@ -69,7 +70,7 @@ package struct MissingWork {
         images = Set(needs.keys.map(\.image))
     }
 
-    /// A run that has stopped early lacks videos, but needs none of them.
+    /// Whether the run is finished and has lost no video. A run that has stopped early lacks videos, but needs none of them.
     private func isFinished(in store: Store?) throws -> Bool {
         let request = try resolved.request(RunEnvironment())
         guard let store, try store.hasFinished(request), let run = try store.run(of: request) else {
@@ -81,7 +82,7 @@ package struct MissingWork {
     package var isEmpty: Bool { needs.isEmpty }
     package var lacksVideos: Bool { needs.values.contains(where: \.lacksFile) }
 
-    /// What a neighbour can contribute. It counts as present once it is passed to `settle`.
+    /// Returns the videos and scores that a neighbour can contribute. They count as present once they are passed to `settle`.
     package func offers(of neighbour: Store) throws -> [Offer] {
         guard !needs.isEmpty else { return [] }
         var candidates = try neighbour.currentVideos(
@@ -131,7 +132,7 @@ package struct MissingWork {
     {
         try store.saveCode(of: resolved)
 
-        // The files come first, because a database stands for the videos that it names.
+        // The files are copied first, because a database must not name videos that are not there.
         let source = VideoDirectory(inResults: neighbour.path.parentFolder)
         var moves: [Store.RenamedFile] = []
         for offer in offers {
@@ -168,7 +169,7 @@ package struct MissingWork {
 }
 
 extension PlannedVideos.Shared {
-    /// For an estimate, these videos cost as little as those that an earlier plan generates.
+    /// Adds the offered videos, so that an estimate counts no generation time for them.
     package mutating func add(_ offers: [MissingWork.Offer]) {
         let known = Set(videos.map(VideoAddress.init))
         for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.video.video)) {

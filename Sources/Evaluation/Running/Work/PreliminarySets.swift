@@ -11,7 +11,7 @@ struct PreliminarySets {
     private let share: SharedWork
     private var nextTime: Double
 
-    /// Runs that end sooner need none.
+    /// The least number of seconds before each computation. Runs that end sooner get no preliminary values.
     private static let shortestPause = 3.0
     /// A pause of twenty times their duration keeps them at 5 % of the run's time.
     private static let pauseFactor = 20.0

@@ -9,7 +9,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// A plan that a store has recorded, and the part of it that is this process's.
+/// A plan that is registered as a run in the database, with the part of it that this process works on.
 package final class RecordedRun {
     package let resolved: ResolvedPlan
     package let assignment: RunAssignment
@@ -77,7 +77,7 @@ package final class RecordedRun {
         }
     }
 
-    /// The sets as they are now.
+    /// Returns the sets of videos for distribution metrics, as the database has them now.
     func videoSets(_ interruption: Interruption) throws -> VideoSets {
         VideoSets(
             store, resolved.plan, resolved.samples, try store.videos(run: id), try store.scores(run: id),
@@ -98,8 +98,8 @@ package final class RecordedRun {
             + (resolved.plan.variants.count > 1 ? " (\(variant.shown(variant.id))\(seed))" : "")
     }
 
-    /// Whether there is another file where a made video should be. One that is gone has not changed; others' videos are told apart by
-    /// their contents.
+    /// Whether the file of a generated video now has other contents. A deleted file has not changed. Imported videos are
+    /// identified by their contents anyway.
     func hasChanged(_ video: RunVideo) -> Bool {
         guard !isImported(video), let file = video.file,
             let found = try? FileHash.of(store.absolute(file.path))
@@ -112,7 +112,7 @@ package final class RecordedRun {
         return try videos().filter(hasChanged).compactMap(\.file).map { store.absolute($0.path) }
     }
 
-    /// Counts what is there and what is not.
+    /// Counts the finished, failed and missing videos and scores.
     ///
     /// - Parameter ofAllVariants: whether those count that the command has not selected.
     package func outcome(after work: RunOutcome.Work, ofAllVariants: Bool = false) throws -> RunOutcome {

@@ -11,7 +11,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// Real videos that sets are compared with and that are no row of the run, with their features in the store.
+/// The reference videos of distribution metrics that are not themselves scored, with their features in the database.
 ///
 /// They go through the same `VideoPipeline` as scored videos.
 package struct ReferenceFeatures {
@@ -19,7 +19,7 @@ package struct ReferenceFeatures {
         let path: String
         /// SHA-256 of the file.
         var hash: String?
-        /// nil for one that cannot be read.
+        /// The entry for the reference set, or nil if the video cannot be read.
         var video: SetVideo?
         /// Why it lacks features.
         var failures: [FeatureKey: Reason] = [:]
@@ -28,7 +28,7 @@ package struct ReferenceFeatures {
         var variantIndex: Int?
         var sample: String?
 
-        /// A video that ends before its clip has no video, although it can be read.
+        /// Whether the file can be read. One that ends before its clip is readable, although `video` is nil.
         var isReadable: Bool {
             if case .tooShort = failures.values.first?.unnamed { return true }
             return video != nil
@@ -41,10 +41,10 @@ package struct ReferenceFeatures {
         /// SHA-256 of the file; nil if it cannot be read.
         let hash: String?
 
-        /// Above the id of any row of the store, and equal for equal contents.
+        /// The id under which the job is claimed. It is above the id of any row of the database, and equal for equal contents.
         var claim: Int64 { 1 << 48 + (hash.flatMap { Int64($0.prefix(11), radix: 16) } ?? Int64(index)) }
 
-        /// Its features are looked up when it is read.
+        /// Does nothing, because the features are looked up when the video is read.
         func refresh(from store: Store) {}
     }
 
@@ -53,7 +53,7 @@ package struct ReferenceFeatures {
     /// No videos.
     init() {}
 
-    /// Reads what the store lacks of the videos; those that get no features are told and counted.
+    /// Computes the missing features of the videos. Videos that get none are reported and counted.
     ///
     /// - Parameter metrics: those that need the features.
     init(_ references: [ReferenceVideo], for metrics: [MetricDescriptor], _ pipeline: VideoPipeline) throws {
@@ -124,7 +124,7 @@ package struct ReferenceFeatures {
 }
 
 extension ReferenceFeatures {
-    /// Those that lack features, each with a reason.
+    /// Returns the videos that lack features, each with a reason.
     ///
     /// - Parameter metric: the only one whose features count; nil for all.
     package func failures(of metric: MetricDescriptor? = nil) -> [(path: String, reason: Reason)] {
@@ -135,14 +135,14 @@ extension ReferenceFeatures {
         }.uniqued(by: \.path)
     }
 
-    /// Those that a variant is compared with.
+    /// Returns only the videos that a variant is compared with.
     func of(variantIndex: Int) -> ReferenceFeatures {
         var features = self
         features.videos.removeAll { $0.variantIndex != nil && $0.variantIndex != variantIndex }
         return features
     }
 
-    /// What the store lists for a run.
+    /// Returns the rows that the database lists for a run.
     func records(in store: Store) -> [ReferenceRecord] {
         videos.map { video in
             let reason = video.failures.keys.min().flatMap { video.failures[$0] }
@@ -159,7 +159,7 @@ extension ReferenceFeatures {
     /// Whether they are sets of images.
     var areImages: Bool { videos.contains { $0.video?.metadata.areImages == true } }
 
-    /// Those with the features that a metric reads.
+    /// Returns the videos that have the features which a metric reads.
     ///
     /// - Parameters:
     ///   - variantIndex: the position of the variant that is compared with them.
@@ -187,7 +187,8 @@ extension ReferenceFeatures {
         }
     }
 
-    /// What changes a value without being visible in the videos, and a line for each reason why some were not used.
+    /// Returns the caveats for a metric: properties of the files that affect its value invisibly, and why some videos were not
+    /// used.
     func cautions(for metric: MetricDescriptor) -> [SetValue.Caution] {
         let traits = videos.flatMap(\.traits).counted(areThinned: metric.features.contains(where: \.isTimed))
         let unused = FailureGroup.all(

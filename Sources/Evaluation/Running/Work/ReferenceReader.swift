@@ -12,7 +12,7 @@ import StoredWork
 package final class ReferenceReader {
     private let run: RecordedRun
     private let pipeline: VideoPipeline
-    /// What `latest` was read from; nil before the first reading.
+    /// The videos from which `latest` was read, or nil before the first reading.
     private var listed: [ReferenceVideo]?
     package private(set) var latest = ReferenceFeatures()
 
@@ -69,7 +69,7 @@ package final class ReferenceReader {
         }
     }
 
-    /// nil for a plan without cuts.
+    /// Returns the clips that are known so far, or nil for a plan without cuts.
     private func clips(of planned: [ReferenceVideo], scoredOnly: Bool) throws -> [ReferenceVideo]? {
         let plan = run.resolved.plan
         guard let cuts = plan.hashed.usedCuts else { return nil }

@@ -6,7 +6,7 @@ import Planning
 import Store
 import StoredWork
 
-/// Brings the rows of a newly registered run up to date, before anything is generated or scored.
+/// Gives a newly registered run the videos and scores that the database already has, before anything is generated or scored.
 struct Reuse {
     private let resolved: ResolvedPlan
     private let inputs: PlannedInputs
@@ -39,7 +39,7 @@ struct Reuse {
         }
     }
 
-    /// nil if the run reads every frame as the file has it, and has no input image to compare them with.
+    /// Returns the record of how the run reads a video. Returns nil if it reads every frame unchanged and has no input image.
     private func reading(of video: RunVideo, image: String?) -> FrameReading? {
         let pairing = resolved.pairs?.pairing(of: inputs.video(video)) ?? FramePairing()
         guard resolved.plan.hashed.frames != nil || pairing != FramePairing() || image != nil else {
@@ -48,7 +48,7 @@ struct Reuse {
         return FrameReading(of: video, resolved.plan.frameSelection(of: video), pairing, image: image)
     }
 
-    /// Where a video that came finished is now, if it was read somewhere else.
+    /// Returns the new path of an imported video that has moved since it was read.
     private func newPath(of video: RunVideo) -> String? {
         guard resolved.plan.variants[video.variantIndex].kind == .imported, let file = video.file,
             resolved.content(of: video) == file.sha256, let path = try? resolved.path(of: video, in: store)

@@ -14,7 +14,7 @@ public enum RunStage: String, Sendable, Codable, CaseIterable {
 public protocol RunObserver: Sendable {
     /// Called with the plan and its cost before work begins.
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate)
-    /// - Parameter done: units that earlier runs have finished.
+    /// Called when a stage begins, with the number of units that earlier runs have finished in `done`.
     func begin(_ stage: RunStage, total: Int, done: Int)
     /// Called after every video.
     func advance(_ stage: RunStage, done: Int)
@@ -56,7 +56,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     public var finishedVideos = 0
     /// Number of videos with every value that they can have; nil in outcomes of earlier versions.
     package var scoredVideos: Int?
-    /// Of the finished videos of generators: all, and those that this command has made in any of its processes.
+    /// The number of finished generated videos, and the number of those that this command has made in any of its processes.
     package var videosOfGenerators: Int?
     package var newVideos: Int?
     /// Number of videos that could not be generated or read.
@@ -95,7 +95,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
         public var scored = 0
         /// Number of inputs per network: frames, pairs of frames, clips or prompts.
         public var forwards: [String: Int] = [:]
-        /// Those of `generated` that are real clips.
+        /// The number of real clips that are included in `generated`.
         package var realClips = 0
 
         private enum CodingKeys: String, CodingKey { case generated, decoded, scored, forwards }
@@ -125,7 +125,7 @@ public struct RunOutcome: Sendable, Hashable, Codable {
             && finishedScores + skippedScores == scores
     }
 
-    /// 0, 2 (some samples or metrics are missing), 69 (no metric has its weights), 130 (interrupted).
+    /// The exit code: 0, 2 (some samples or metrics are missing), 69 (no metric has its weights) or 130 (interrupted).
     public var exitCode: Int32 {
         if isInterrupted { return 130 }
         if isComplete || lacksOnlyAddedMetrics == true { return 0 }

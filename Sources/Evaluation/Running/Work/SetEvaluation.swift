@@ -8,7 +8,7 @@ import Store
 import StoredWork
 import Tensor
 
-/// The values of a run's metrics of sets, from the features in the store.
+/// Computes the distribution metrics of a run, such as FVD, from the features in the database.
 ///
 /// A value that the store has under the same `SetScoreKey` is not computed again.
 package struct SetEvaluation {
@@ -34,13 +34,14 @@ package struct SetEvaluation {
     private let references: ReferenceFeatures
     /// Values that were computed in this process and are not in the store yet, by `SetScoreKey.digest`.
     private var unsaved: [String: NamedValue]
-    /// Precision and recall come out of one search for neighbours; by name and contents of the set.
+    /// Precision and recall by name and contents of the set. They are cached because one search for neighbours gives both.
     private var coverages: [[String]: PrecisionRecallMetric.Both] = [:]
     private var resolved: ResolvedPlan { run.resolved }
 
     package private(set) var values: [SetScore] = []
     package private(set) var failures: [SetFailure] = []
-    /// SHA-256 of videos whose features a set needs and the store has no longer. With them, the evaluation is to be repeated.
+    /// The hashes of the videos whose features were pruned from the database. The caller computes them again and repeats the
+    /// evaluation.
     package private(set) var pruned: Set<String> = []
 
     /// Evaluates every metric for every variant; no reference is compared with itself.
@@ -133,7 +134,8 @@ package struct SetEvaluation {
         return score
     }
 
-    /// Scenes that only one of the two sets has would count against the model. nil for none, and for a separate set of references.
+    /// Returns the samples without a reference clip, which are skipped: scenes that only one of the two sets has would count
+    /// against the model. Returns nil if there are none, and for a separate set of references.
     private func samplesWithoutClip(in videos: StoredFeatureSet, _ real: StoredFeatureSet?) -> [String]? {
         guard resolved.plan.hashed.cuts != nil, let real else { return nil }
         let withClip = Set(real.videos.map(\.sample))
@@ -189,7 +191,7 @@ package struct SetEvaluation {
         }
     }
 
-    /// - Throws: `MetricError` with the reason where either set has no videos for the metric.
+    /// Throws `MetricError` with the reason if either set has no videos for the metric.
     private func requireVideos(
         _ videos: StoredFeatureSet, of variantIndex: Int, _ real: StoredFeatureSet?, _ metric: any SetMetric
     ) throws {

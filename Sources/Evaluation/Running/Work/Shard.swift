@@ -10,7 +10,8 @@ public struct Shard: Sendable, Hashable {
     /// Position, starting at 1.
     public var position: Int
     public var count: Int
-    /// Where a sweep has dealt the videos of the test set at hand; empty to deal them in the order of the test set alone.
+    /// The position of each sample and seed in the order in which a sweep deals them out. If it is empty, the test set's own
+    /// order is used.
     fileprivate var ranks: [ShardDivision.SampleAndSeed: Int] = [:]
 
     /// - Throws: `RunnerError.badShard` for a position outside of 1...count.
@@ -92,11 +93,11 @@ package struct ShardDivision {
 
     /// The videos of one test set.
     package struct TestSet: Sendable {
-        /// All of them, as planned, in the order of a run.
+        /// All planned videos, in the order of a run.
         package let videos: [RunVideo]
         fileprivate let ranks: [SampleAndSeed: Int]
 
-        /// The part, for the videos of this test set.
+        /// Returns the part with the ranks of this test set.
         package func applied(to part: RunPart) -> RunPart {
             guard var shard = part.shard else { return part }
             shard.ranks = ranks

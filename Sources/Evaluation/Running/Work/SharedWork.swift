@@ -29,7 +29,7 @@ package final class SharedWork {
     let uptime: @Sendable () -> Double
     /// What this process has done so far.
     package private(set) var done = RunOutcome.Work()
-    /// Guards that and the observer while several videos are worked on at once.
+    /// The lock that guards `done` and the observer while several videos are worked on in parallel.
     private let turn = NSRecursiveLock()
     /// The stage whose progress is shown while others go on at the same time.
     private var pinned: (stage: RunStage, done: Int)?
@@ -49,7 +49,7 @@ package final class SharedWork {
     /// Tells the observer something, from any thread.
     package func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
 
-    /// Says what many videos may have in common, the first time only.
+    /// Reports a note only the first time, because many videos may cause the same one.
     func tellOnce(_ note: Note) {
         turn.withLock { if told.insert(note.text).inserted { observer.report(note) } }
     }
@@ -176,7 +176,8 @@ package final class SharedWork {
         }
     }
 
-    /// Works on so many jobs at once, each with its share of the threads. After a failure the others finish what they have begun.
+    /// Works on `count` jobs in parallel, each with its share of the threads. After a failure the others finish what they have
+    /// begun.
     ///
     /// - Parameter next: hands out the jobs, nil after the last. Called by one thread at a time.
     private func inLanes<Job>(
@@ -197,14 +198,14 @@ package final class SharedWork {
         }
     }
 
-    /// What it shares is guarded by `turn`.
+    /// The body of one lane. The state that lanes share is guarded by `turn`.
     private struct Lane: @unchecked Sendable { let body: () throws -> Void }
 }
 
-/// Other processes that have all the videos that are left.
+/// Tracks the wait for other processes that have claimed all remaining videos.
 private struct Waiting {
     var since: Double
-    /// By video.
+    /// The process that holds each video's claim.
     var holders: [Int64: WorkingProcess] = [:]
     private var announced = ""
 

@@ -12,7 +12,8 @@ struct StoredScores {
     }
 
     private let mainStore: Store
-    /// Asked for scores only of custom metrics. The others are computed again from features, with this machine's kernels.
+    /// Other databases, which are asked only for scores of custom metrics. Other metrics are computed again from features, with
+    /// this machine's kernels.
     private let related: [Store]
 
     /// - Parameter relatedStores: paths; those that cannot be opened are passed over.

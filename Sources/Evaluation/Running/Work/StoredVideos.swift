@@ -46,7 +46,8 @@ struct StoredVideos {
         encoding = plan.encoding
     }
 
-    /// The identity of the column of real clips covers the whole test set, but each clip depends only on its own source.
+    /// Finds earlier columns of real clips with the same cut, and the samples whose source video is unchanged. The identity of
+    /// such a column covers the whole test set, but each clip depends only on its own source.
     private static func realClips(like variantIndex: Int, of plan: RunPlan, in store: Store) throws
         -> [Source]
     {

@@ -5,11 +5,11 @@ import Planning
 import Store
 import StoredWork
 
-/// The folder `videos` of some results, and how its files get into that of others.
+/// The folder `videos` of a results folder. It can copy or link its files into that of other results.
 package struct VideoDirectory {
     let path: String
 
-    /// How a database records the files of the folder beside it.
+    /// The prefix of the paths under which the folder's database records these files.
     static let prefix = "videos/"
 
     package init(inResults folder: String) { path = folder + "/videos" }
@@ -34,12 +34,12 @@ package struct VideoDirectory {
         }
     }
 
-    /// Makes its videos also be in another folder. No file there is replaced: if one has the same name and other contents, the
+    /// Copies or links videos into another folder. No file there is replaced: if one has the same name and other contents, the
     /// video gets a name with its hash.
     ///
     /// - Parameters:
     ///   - names: some of `files`; nil for all.
-    ///   - linking: whether both may be one file.
+    ///   - linking: whether hard links may be used instead of copies.
     /// - Returns: the videos that got another name, which the other folder's store has to record.
     package func placeFiles(_ names: [String]? = nil, in goal: VideoDirectory, linking: Bool) throws
         -> [Store.RenamedFile]
@@ -62,7 +62,7 @@ package struct VideoDirectory {
         }
     }
 
-    /// Does nothing if the target exists.
+    /// Links or copies a file, unless the target exists.
     package static func place(_ source: String, at target: String, linking: Bool) throws {
         guard PathKind(at: target) == nil else { return }
         try RunnerError.makeFolder(target.parentFolder)

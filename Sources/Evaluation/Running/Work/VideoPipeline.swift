@@ -23,11 +23,11 @@ package struct VideoPipeline {
         self.lanes = lanes
     }
 
-    /// What a kind of video does at each step.
+    /// The actions for one kind of video at each step.
     struct Steps<Video: Claimable, Task> {
         /// SHA-256 of what is decoded for it, to tell whether a process was killed on it.
         var contents: (Video) -> [String?]
-        /// What is left to do once it is claimed; nil for nothing.
+        /// Returns the work that is left once the video is claimed, or nil if there is none.
         var remaining: (Video) throws -> Task?
         /// Stores its results and gives up the claim. Several videos may be here in parallel.
         var commit: (Video, Task) throws -> Void

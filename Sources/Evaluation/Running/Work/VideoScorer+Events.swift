@@ -6,7 +6,8 @@ import Store
 import StoredWork
 import Tensor
 
-// Events are found in the pass that scores a video. This is for the videos that no such pass has seen.
+// Finds events, such as scene cuts, in videos. That normally happens in the pass that scores a video; stored scores need a pass
+// of their own.
 extension VideoScorer {
     /// Looks for events in videos whose scores or features came from an earlier program or another store. No network runs.
     ///
@@ -74,7 +75,8 @@ extension VideoScorer {
         try store.keep(inspector.timeline(from: image), for: withImage)
     }
 
-    /// nil for an image that cannot be decoded. It must not cost the video its other events, or scores that do not read it.
+    /// Returns the input image, or nil if it cannot be decoded. That must not cost the video its other events, or scores that
+    /// do not read the image.
     private func inputImage(of video: RunVideo) throws -> RGBImage? {
         do {
             return try pipeline.reader.decoder.firstFrame(

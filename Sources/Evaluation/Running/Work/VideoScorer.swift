@@ -35,7 +35,7 @@ package struct VideoScorer {
     private var resolved: ResolvedPlan { run.resolved }
     private var store: Store { run.store }
 
-    /// Returns the videos that other processes hold, unless it waits for them.
+    /// Scores the videos that lack values. Returns those that other processes hold, unless it waits for them.
     ///
     /// - Parameters:
     ///   - isWanted: which videos to look at.
@@ -63,12 +63,13 @@ package struct VideoScorer {
             steps)
     }
 
-    /// Withholds the scores that all videos together put in question. A shard has seen only its own.
+    /// Withholds the scores that a `ClipQuestion` about all videos puts in doubt. A merge needs this, because a shard has seen
+    /// only its own.
     package func withholdScoresInQuestion() throws {
         try scoreMissing(where: { _ in false })
     }
 
-    /// A device prepares its networks for every frame size, and keeps only the last few.
+    /// Orders videos by frame size, because a device prepares its networks for each size and keeps only the last few.
     private func groupedBySize(_ videos: [RunVideo]) -> [RunVideo] {
         guard resolved.hasNetworks, Compute.current.device != .cpu else { return videos }
         // A file that cannot be opened fails when it is scored.
@@ -85,7 +86,7 @@ package struct VideoScorer {
         return [head.properties.width, head.properties.height]
     }
 
-    /// What identifies a video that is decoded alone, and beside its real clip.
+    /// Returns the hashes under which a video is decoded: alone, and together with its reference clip.
     private func contents(of video: RunVideo) -> [String?] {
         resolved.content(of: video).map { [$0, pairer(of: video, content: $0)?.pair] } ?? []
     }
@@ -105,7 +106,7 @@ package struct VideoScorer {
             for: run.sample(video), video, settled[video.id],
             isPruned: video.file.map { pruned.contains(resolved.plan.view(of: video).content($0.sha256)) }
                 ?? false)
-        // Finished files of others are read here for the first time; made ones must have been made.
+        // An imported video without a file record has yet to be read. A generated one without a file cannot be scored.
         let isOpen = video.file == nil ? run.isImported(video) : !metrics.isEmpty
         return isOpen ? metrics : nil
     }
@@ -188,7 +189,9 @@ package struct VideoScorer {
             scores: scores, timings: [whole] + timings)
     }
 
-    /// What the store knows of a file. Throws: `Reason.changed`.
+    /// Returns the database's record of a file, if it has one.
+    ///
+    /// - Throws: `Reason.changed` if the contents differ from the recorded ones.
     private func file(at path: String, _ content: String, recorded: VideoFile?) throws -> VideoFile? {
         if let recorded {
             guard recorded.sha256 == content else {
@@ -227,7 +230,7 @@ package struct VideoScorer {
         }
     }
 
-    /// Of the part of the input image that the model saw; nil without an image.
+    /// Returns the features of the part of the input image that the model saw, or nil without an image.
     private func imageFeatures(
         _ keys: [FeatureKey], of sample: Sample, _ video: ScoredFile, _ pass: FeatureReader.Pass,
         at path: String
@@ -264,7 +267,8 @@ package struct VideoScorer {
         try reader.decoder.firstFrame(of: sample, in: resolved.testSet, hash: hash)
     }
 
-    /// nil if a custom metric was given up. The video then stays untried, so that the next command can tell it from bad ones.
+    /// Computes one score. Returns nil if a custom metric was given up. The video then stays untried, so that the next command
+    /// can tell it from bad ones.
     private func score(
         _ metric: any Metric, of video: ScoredFile, _ runVideo: RunVideo, at path: String,
         _ features: FeaturesAtHand
@@ -316,14 +320,15 @@ package struct VideoScorer {
         }
     }
 
-    /// A metric of sets has no value for one video. Its row says that the video is a member of the set, with so many vectors.
+    /// Returns the number of a video's feature vectors. A distribution metric has no value for one video, so its row records
+    /// this number to mark the video as a member of the set.
     private func membership(of clip: ClipFeatures, in metric: MetricDescriptor) throws -> VideoScore {
         for key in metric.promptFeatures { _ = try clip.prompt(key) }
         return VideoScore(value: Double(try metric.frameFeatures.reduce(0) { try $0 + clip.frames($1).rows }))
     }
 }
 
-/// What is at hand of one video for its metrics.
+/// The features of one video, its input image and its prompt, from which each metric gets those that it reads.
 private struct FeaturesAtHand {
     let sample: Sample
     let metadata: VideoMetadata
@@ -333,7 +338,7 @@ private struct FeaturesAtHand {
     /// See `ClipFeatures.scoredPairs`.
     var scoredPairs: Range<Int>?
 
-    /// What a metric reads, which is no more than it lists, and the kernels that computed it.
+    /// Returns only the features that a metric lists, and the kernels that computed them.
     ///
     /// - Parameter inputs: those of the score's key.
     func clip(for metric: MetricDescriptor, _ inputs: VideoInputs) -> (ClipFeatures, kernels: Set<String>) {
@@ -351,7 +356,7 @@ private struct FeaturesAtHand {
         return (clip, Set(all.compactMap(\.value.kernels)))
     }
 
-    /// Those that the store does not hold yet.
+    /// The features that the database does not hold yet.
     var fresh: [(key: FeatureKey, record: FeatureRecord)] {
         [frames, image, prompt].flatMap { $0?.fresh ?? [] }
     }

@@ -5,7 +5,7 @@ import StoredWork
 /// Follows the `ClipQuestions` of a run while its custom models generate, and says which scores have to wait for an answer.
 final class WithheldScores {
     private var questions = ClipQuestions()
-    /// By the position of the variant.
+    /// The reason for each variant's withheld scores, by its index.
     private var reasons: [Int: Reason] = [:]
 
     /// Asks with the videos that the run has now, and withdraws the values that are in question: a custom model's first videos
@@ -46,7 +46,7 @@ final class WithheldScores {
             || !ownVideos.contains { $0.status == .planned }
     }
 
-    /// Says what was not known before the first video.
+    /// Reports the questions that were not known before the first video.
     private func announce(_ resolved: ResolvedPlan, _ share: SharedWork) {
         let known = resolved.questionWarnings.map(\.topic)
         for warning in questions.warnings(about: resolved.metrics.map(resolved.planned))
@@ -55,7 +55,7 @@ final class WithheldScores {
         }
     }
 
-    /// nil if the metric can be computed.
+    /// Returns why a score is withheld, or nil if it can be computed.
     func reason(for metric: MetricInfo, of video: RunVideo) -> Reason? {
         questions.withholds(metric, of: video) ? reasons[video.variantIndex] : nil
     }

@@ -7,7 +7,7 @@ enum CheckInputs {
         "ltx2.mp4", from: "hao-ai-lab/FastVideo", commit: "2f3d4074064e4d86f99dc784ebbaa296e6f5925f",
         path: "fastvideo/tests/eval/asset/ltx2.mp4", licence: "Apache-2.0", size: 1_526_926,
         sha256: "ad382e708553e9b443ab2444a629fe7b6ff26eacbd2cfb8bdcbabf13198f9f76")
-    /// Has the prompt of that video.
+    /// A result file that contains the prompt of `backyard`.
     static let backyardResult = input(
         "ltx2.json", from: "hao-ai-lab/FastVideo", commit: "2f3d4074064e4d86f99dc784ebbaa296e6f5925f",
         path: "fastvideo/tests/eval/reference_scores/vbench.overall_consistency.json", licence: "Apache-2.0",
@@ -32,7 +32,7 @@ enum CheckInputs {
         "000000497110.jpg", from: "JialianW/GRiT", commit: "39b33dbc0900e4be0458af14597fcb1a82d933bb",
         path: "demo_images/000000497110.jpg", licence: "MIT; a photograph of COCO", size: 311_822,
         sha256: "69d8a975c166e5cd0263f86b4decac9a70a1950ce4630f8909f678dea84062d6")
-    /// 1280×768.
+    /// An example image of ConsistI2V, 1280×768.
     static let iceCream = input(
         "example_04.png", from: "TIGER-AI-Lab/ConsistI2V", commit: "152102bbb50bace6eec84fd451b895b6ccc2629f",
         path: "assets/example/example_04.png", licence: "MIT", size: 950_798,

@@ -13,7 +13,7 @@ extension KnownAnswer {
         action(.c3dLogits, class: 83, rank: 5), dreamSim, reconstruction, paraphrase, imageNoise, videoNoise,
     ]
 
-    /// Crops of a photograph whose content moves by so many pixels from one to the next.
+    /// Returns crops of a photograph whose content moves by `right` and `down` pixels from one crop to the next.
     private static func moving(_ count: Int, right: Int, down: Int, on bench: Bench) throws -> [RGBImage] {
         let photograph = try bench.image(CheckInputs.elephant)
         return (0..<count).map {
@@ -23,7 +23,8 @@ extension KnownAnswer {
 
     private static let side = 256
 
-    /// It has passed only with RAFT's Sintel checkpoint. The official one is another, so a difference must not stop a run.
+    /// The check of RAFT. It has passed only with the Sintel checkpoint, which is not the official one, so a difference must
+    /// not stop a run.
     private static let flow = KnownAnswer(
         name: "shift", subject: .metric(.raftFlow8), source: "physical: a photograph moved by (5, −3) pixels",
         inputs: [CheckInputs.elephant],
@@ -100,7 +101,9 @@ extension KnownAnswer {
         }
     }
 
-    /// - Parameter index: of juggling a soccer ball, among the network's classes.
+    /// Makes the check that an action classifier ranks juggling a soccer ball among its first `rank` classes.
+    ///
+    /// - Parameter index: the index of that class among the network's classes.
     private static func action(_ key: FeatureKey, class index: Int, rank: Int) -> KnownAnswer {
         KnownAnswer(
             name: "juggling", subject: .metric(key),
@@ -138,7 +141,7 @@ extension KnownAnswer {
     }
 }
 
-// The parts of diffusion models.
+// The checks of the parts of diffusion models.
 extension KnownAnswer {
     private static let prompt = "melting ice cream dripping down the cone."
     private static let timestep = 500

@@ -5,7 +5,7 @@ import Metrics
 import Statistics
 import Tensor
 
-// Values that others have published.
+// The checks against values that others have published.
 extension KnownAnswer {
     static let published: [KnownAnswer] = [
         clipExample,
@@ -87,7 +87,7 @@ extension KnownAnswer {
         }
     }
 
-    /// Of the first `count` calibration images against their originals.
+    /// Returns the LPIPS of the first `count` calibration images against their originals.
     static func lpips(_ key: FeatureKey, count: Int, on bench: Bench) throws -> [Double] {
         let pairs = try zip(CheckInputs.distorted, CheckInputs.undistorted).prefix(count).map {
             PairedFrame.joined(try bench.image($0), try bench.image($1))

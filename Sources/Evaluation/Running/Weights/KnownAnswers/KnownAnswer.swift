@@ -9,9 +9,9 @@ import Planning
 import StoredWork
 import Tensor
 
-/// What a network with its trained weights has to compute for some inputs.
+/// A check of a network with its trained weights: some inputs, and the values that it has to compute for them.
 package struct KnownAnswer: Sendable {
-    /// Whose weights are checked.
+    /// The network whose weights are checked.
     package enum Subject: Sendable {
         /// The network behind a feature of metrics.
         case metric(FeatureKey)
@@ -46,7 +46,7 @@ package struct KnownAnswer: Sendable {
             }
         }
 
-        /// What is not a number meets no rule.
+        /// Compares a measured value with the rule. A value that is not finite always fails.
         func judge(_ found: Double) -> WeightCheck.Value {
             let isMet =
                 switch rule {
@@ -75,7 +75,7 @@ package struct KnownAnswer: Sendable {
     package let source: String
     package var inputs: [OfficialFile] = []
     let expected: [Expectation]
-    /// One number for each expectation.
+    /// Runs the network and returns one number for each expectation.
     let measure: @Sendable (Bench) throws -> [Double]
 
     package static let all = published + measured + physical
@@ -114,7 +114,7 @@ extension KnownAnswer {
             extractors = FeatureExtractors(choice, locator: locator)
         }
 
-        /// Nothing is loaded.
+        /// Returns the identities of the weights that a check needs, without loading them.
         package func identities(of answer: KnownAnswer) throws -> [WeightIdentity] {
             switch answer.subject {
             case .metric(let key): [try extractors.weightIdentity(for: key)].compactMap(\.self)

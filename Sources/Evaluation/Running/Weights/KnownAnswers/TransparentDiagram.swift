@@ -13,7 +13,7 @@ enum TransparentDiagram {
     private static let width = 2162
     private static let height = 762
 
-    /// With a height of 224, so that CLIP's preparation only crops it.
+    /// Reads the diagram and resizes it to a height of 224, so that CLIP's preprocessing only crops it.
     static func resized(at path: String) throws -> RGBImage {
         let pixels = try rgba(at: path)
         var colours: [UInt8] = []

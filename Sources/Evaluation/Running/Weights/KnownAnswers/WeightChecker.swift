@@ -18,7 +18,7 @@ package struct WeightChecker {
     private let servers = ServerWatch()
     /// Whether to go without missing inputs instead of downloading them.
     package var isOffline = false
-    /// nil for the servers that the environment names.
+    /// The download settings, or nil for the servers that the environment names.
     package var downloads: DownloadSettings?
 
     package init(locator: WeightLocator, observer: any RunObserver, interruption: Interruption) {
@@ -75,7 +75,8 @@ package struct WeightChecker {
         answer.hasPassed ? .failed : .warning
     }
 
-    /// The tolerances are too narrow for int16 and TF32, so only a generator's networks on a GPU are not checked in fp32.
+    /// Returns the settings that a check runs with. That is fp32 except for a generator's networks on a GPU, because the
+    /// tolerances are too narrow for int16 and TF32.
     private func compute(for answer: KnownAnswer) -> Compute {
         var compute = Compute.current
         compute.metricPrecision = .float32
@@ -102,8 +103,8 @@ package struct WeightChecker {
         return text.flatMap { try? CanonicalJSON.value(WeightCheck.self, $0) }
     }
 
-    /// One file for each result, so that the nodes of a cluster can share the cache. A difference is remembered for this version of
-    /// the program only, because the next may mend it.
+    /// Returns the cache file of a result. Each has its own, so that the nodes of a cluster can share the cache. A difference
+    /// is remembered only for this version of i2vbench, because the next may fix it.
     private func path(_ answer: KnownAnswer, _ result: WeightCheck, hasPassed: Bool) -> String {
         var key =
             [result.id, result.device, result.precision, "\(answer.hasPassed)"] + result.weights
