@@ -5,8 +5,8 @@ import Networks
 import Records
 import Tensor
 
-/// Compares a device with this package's own kernels: every operation, and a small denoiser. The first proof of numbers on
-/// a new GPU.
+/// Compares a device with this package's CPU kernels, on every operation and on a small U-Net. `doctor` uses it as the first
+/// test of a new GPU.
 package struct DeviceCheck: Sendable {
     package typealias Finding = OperationCheck.Finding
 
@@ -25,7 +25,7 @@ package struct DeviceCheck: Sendable {
         return operations(.float32) + inHalfPrecision + [.float32, .float16].map(denoiser)
     }
 
-    /// The worst of the small cases of every operation, in the kernel table's order.
+    /// Returns the worst result among the small test cases of each operation, in the kernel table's order.
     package func operations(_ precision: Precision) -> [Finding] {
         device.runner.map { OperationCheck($0, precision: precision).run() } ?? []
     }

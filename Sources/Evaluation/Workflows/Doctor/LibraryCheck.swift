@@ -1,12 +1,12 @@
 import Media
 import Store
 
-/// An ability that depends on the version or the build of a system library.
+/// The result of checking that the version or build of a system library has a feature, such as an H.264 encoder.
 package struct LibraryCheck: Encodable {
     package var name: String
     /// Whether commands fail without it even with their default options and common inputs.
     package var isRequired: Bool
-    /// What is missing and what to do; nil if the library has the ability.
+    /// The problem and its remedy, or nil if the library has the feature.
     package var problem: String?
 
     private enum CodingKeys: String, CodingKey { case name, isRequired, problem }

@@ -50,13 +50,13 @@ public struct SelfTest: Sendable {
         expected == found ? nil : "expected \(expected), found \(found)"
     }
 
-    /// FIPS 180-2, appendix B.1.
+    /// Checks the example in FIPS 180-2, appendix B.1.
     private static func hash() -> String? {
         difference(
             "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad", SHA256.hex(of: "abc".utf8))
     }
 
-    /// `torch.manual_seed(7); torch.randn(3)` and the first numbers of `torch.randn(16)`.
+    /// Compares with `torch.manual_seed(7); torch.randn(3)` and the first numbers of `torch.randn(16)`.
     private static func random() throws -> String? {
         var few = TorchNormalSource(seed: 7)
         var many = TorchNormalSource(seed: 7)
@@ -68,7 +68,7 @@ public struct SelfTest: Sendable {
         return worst < 5e-6 ? nil : "expected \(expected), found \(found)"
     }
 
-    /// The packed kernels of every tier against the definition in double precision.
+    /// Compares the packed kernels of every tier with the definition in double precision.
     private static func product() -> String? {
         guard let item = KernelTable.all.first(where: { $0.name == "linear" }) else {
             return "no such kernel"
@@ -87,7 +87,7 @@ public struct SelfTest: Sendable {
         return nil
     }
 
-    /// Pillow's `Image.resize((3, 2), BICUBIC)` of a 5×4 pattern.
+    /// Compares with Pillow's `Image.resize((3, 2), BICUBIC)` of a 5×4 pattern.
     private static func resize() -> String? {
         let image = RGBImage(
             width: 5, height: 4, pixels: (0..<60).map { UInt8(truncatingIfNeeded: $0 * $0 * 7 + $0 * 13) })
@@ -97,13 +97,13 @@ public struct SelfTest: Sendable {
         return difference(expected, Resize.pilBicubic(image, width: 3, height: 2).pixels)
     }
 
-    /// Ids of the CLIP package.
+    /// Compares with the token ids of OpenAI's CLIP package.
     private static func tokens() throws -> String? {
         let expected: [Int32] = [49406, 320, 1125, 539, 320, 2368, 49407, 0]
         return difference(expected, Array(try CLIPTokenizer().tokens("a photo of a cat").prefix(8)))
     }
 
-    /// Frames come back from an FFV1 file as they went in.
+    /// Checks that frames come back from an FFV1 file unchanged.
     private static func video() throws -> String? {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
             "i2vbench-" + UUID().uuidString)
@@ -120,6 +120,7 @@ public struct SelfTest: Sendable {
     }
 }
 
+/// The name and version of a system library that i2vbench uses.
 package struct SystemLibrary: Encodable {
     package var name: String
     package var version: String

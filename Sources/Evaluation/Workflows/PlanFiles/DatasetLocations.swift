@@ -3,7 +3,7 @@ import Files
 import Foundation
 import Harness
 
-/// Where `--data` and `--annotations` say that the test sets of a plan have their files.
+/// Resolves `--data` and `--annotations` to the files of each test set of a plan.
 struct DatasetLocations {
     /// The values of one option: those of the form `SUITE=PATH`, and at most one other.
     private struct Paths {
@@ -16,6 +16,8 @@ struct DatasetLocations {
     /// Ids of the plan's test sets that read the user's files or a dataset.
     private let readers: [String]
 
+    /// Reads the values of both options.
+    ///
     /// - Throws: `RunnerError.option` for a value that fits no test set of the plan, or several.
     init(
         data: [String], annotations: [String], for planned: [TestSetDefinition],
@@ -63,7 +65,7 @@ struct DatasetLocations {
         readers.contains(definition.id) ? annotations.byTestSet[definition.id] ?? annotations.common : nil
     }
 
-    /// nil where the plan's own path stays.
+    /// Returns the path of a test set's data, or nil to keep the plan's own path.
     func data(of definition: TestSetDefinition) -> String? {
         guard readers.contains(definition.id) else { return nil }
         if let path = data.byTestSet[definition.id] { return path }

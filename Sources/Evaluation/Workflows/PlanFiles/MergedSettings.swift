@@ -78,7 +78,7 @@ struct MergedSettings {
         fields["options"] = options.isEmpty ? nil : .mapping(options)
     }
 
-    /// - Parameter entries: those of `models`.
+    /// Returns the entries of `models`, with the settings that only custom models get added to their `options`.
     private func withOwnSettings(_ entries: [Node], of plan: Plan) throws -> [Node] {
         var customModels = plan.run.generators.filter { $0.bundled == nil }
         return try entries.map { entry in
@@ -127,7 +127,7 @@ extension GivenSetting {
 }
 
 extension OptionValue {
-    /// YAML that is read as this value again.
+    /// Returns a YAML node that is read back as this value.
     fileprivate func node(writtenAs text: String) -> Node {
         switch self {
         case .table(let table):

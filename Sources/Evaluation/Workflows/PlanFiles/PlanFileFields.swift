@@ -3,7 +3,7 @@ import Generators
 import Harness
 import Yams
 
-/// Collects everything that is wrong with a plan, so that one reading tells it all.
+/// Collects all problems of a plan file, so that they are reported together.
 final class PlanFileProblems {
     private(set) var list: [PlanFileProblem] = []
 
@@ -32,13 +32,16 @@ final class PlanFileProblems {
     }
 }
 
-/// The fields of one record of a plan file, read by name and type. What does not fit is noted and counts as absent.
+/// The fields of one mapping in a plan file, read by name and type. An invalid field is recorded in `problems` and counts as
+/// absent.
 struct PlanFileFields {
     private let fields: [(name: String, line: Int, node: Node)]
     private let problems: PlanFileProblems
     let line: Int
 
-    /// - Parameter known: the fields that the record may have; others are noted with the nearest of these.
+    /// Returns nil, and records a problem, unless the node is a mapping.
+    ///
+    /// - Parameter known: the fields that the mapping may have; others are reported with the nearest of these.
     /// - Parameter keepsNull: whether `null` is a value. Otherwise such a field counts as absent.
     init?(_ node: Node, _ what: String, known: [String], problems: PlanFileProblems, keepsNull: Bool = false)
     {
@@ -69,7 +72,7 @@ struct PlanFileFields {
         }
     }
 
-    /// Where a key is valid that this record does not take; nil if it is only misspelt.
+    /// Returns the part of the plan where a misplaced key belongs, or nil if the key is valid nowhere.
     private static func properSection(of name: String, among known: [String], isSetting: Bool) -> String? {
         guard known.spelt(like: name) == nil, isSetting || known.contains("options") else { return nil }
         if let key = PlanFileReader.keys.spelt(like: name) {
@@ -95,7 +98,7 @@ struct PlanFileFields {
 
     func text(_ name: String) -> Placed<String>? { read(name, "text") { $0.isNull ? nil : $0.string } }
 
-    /// One of the words that may stand there.
+    /// Returns the value of a field that has to be one of `known`.
     func word(_ name: String, of known: [String]) -> String? {
         guard let text = text(name) else { return nil }
         if known.contains(text.value) { return text.value }
@@ -118,7 +121,7 @@ struct PlanFileFields {
 
     func flag(_ name: String) -> Bool? { read(name, "true or false", \.flag)?.value }
 
-    /// The entries of a list, or the only one without a list.
+    /// Returns the entries of a list. A single value counts as a list of one.
     func entries(_ name: String, of what: String = "value") -> [Placed<Node>]? {
         guard let field = node(name) else { return nil }
         guard case .sequence(let list) = field.value else {

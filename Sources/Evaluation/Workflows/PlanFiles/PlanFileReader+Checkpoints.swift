@@ -50,7 +50,8 @@ extension PlanFileReader {
         }
     }
 
-    /// Even one checkpoint of a training is a level, so that its variant keeps its name when more arrive.
+    /// Returns the setting for these weights. Even a single checkpoint of a training is a level of a factor, so that its
+    /// variant keeps its name when more arrive.
     private static func weightsSetting(of checkpoints: [TrainingCheckpoint]) -> GivenSetting {
         let values = checkpoints.map { GivenSetting.Value(.text($0.path)) }
         guard checkpoints[0].position != nil || values.count > 1 else {

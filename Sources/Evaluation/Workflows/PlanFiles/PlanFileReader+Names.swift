@@ -4,7 +4,8 @@ import Harness
 
 // Names the variants that a plan gives settings but no name.
 extension PlanFileReader {
-    /// Only bundled generators: a program tells its own name when the plan is resolved.
+    /// Names built-in generators after their settings, such as `ConsistI2V (steps 25)`. Scripts give their own names when the
+    /// plan is resolved.
     func nameByDifferences(_ generators: inout [NamedGenerator]) {
         let weights = generators.compactMap { Self.fixedValue(VariantSetting.weights, of: $0) }.uniqued()
         for index in generators.indices where generators[index].choice.name == nil {
@@ -20,7 +21,7 @@ extension PlanFileReader {
         generator.choice.settings.last { $0.name == name && !$0.isFactor }?.values[0].text
     }
 
-    /// What tells a generator from its usual form.
+    /// Returns the generator's own fixed settings as parts of a name, such as `steps 25`.
     private static func differences(of generator: NamedGenerator, amongWeights weights: [String]) -> [String]
     {
         let options = generator.choice.bundled?.settings ?? []

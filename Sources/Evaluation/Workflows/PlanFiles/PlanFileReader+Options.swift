@@ -38,7 +38,8 @@ extension PlanFileReader {
         return ownSettings + declared + named
     }
 
-    /// `--generator-option` tells custom models from bundled ones. In a plan with one kind, it is a setting like any other.
+    /// Returns the settings of the command line. `--generator-option` is restricted to custom models only if the plan also has
+    /// built-in ones.
     private func commandLineSettings(for models: [ChosenGenerator]) -> [GivenSetting] {
         let hasBundledModel = models.contains { $0.bundled?.descriptor.isControl == false }
         if hasBundledModel, models.hasCustomModel { return givenSettings }
@@ -206,7 +207,7 @@ extension GeneratorOption {
 extension [ChosenGenerator] {
     fileprivate var hasCustomModel: Bool { contains { $0.bundled == nil } }
 
-    /// Those of the bundled models.
+    /// The names of the settings of the built-in models.
     fileprivate var settingNames: [String] {
         compactMap(\.bundled).flatMap { $0.settings.map(\.name) }.uniqued()
     }

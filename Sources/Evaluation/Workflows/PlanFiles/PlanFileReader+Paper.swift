@@ -4,9 +4,9 @@ import Reports
 import Samples
 import Yams
 
-// The key `paper`: the page, tables and figures that a finished sweep writes.
+// Reads the key `paper`, which lists the page, tables and figures that a finished sweep writes.
 extension PlanFileReader {
-    /// These can also stand beside `folder`, for all entries.
+    /// The keys that can be set for one entry, or next to `folder` for all entries.
     private static let selectionKeys = [
         "variants", "metrics", "test_sets", "suites", "categories", "hide", "rename", "latex", "cite",
         "width", "formats",
@@ -98,7 +98,7 @@ extension PlanFileReader {
         request.options.width = width(in: fields(with: "width"))
         request.variants = texts("variants")
         request.metrics = texts("metrics")
-        // Released plans say `testSets`. An entry's own choice counts, whichever key the common one has.
+        // Released plans use the key `suites`. An entry's own choice wins, whichever key the common one has.
         let keys = ["test_sets", "suites"]
         request.testSets = keys.first { ownFields?.node($0) != nil }.map(texts) ?? keys.flatMap(texts)
         request.samples = texts("samples")
@@ -148,7 +148,8 @@ extension PlanFileReader {
         return width
     }
 
-    /// Common keys go to the tables that can have them. Rows from other papers do not belong into an ablation.
+    /// Reads `seconds`, `seed_std` and `quoted`. Common values apply only to the tables that can show them, and rows from other
+    /// papers not to an ablation.
     private func readAdditions(
         to request: inout ExcerptRequest, ownFields: PlanFileFields?, common: PlanFileFields
     ) {
@@ -192,7 +193,7 @@ extension PlanFileReader {
 }
 
 extension Node {
-    /// In their order; nil unless it maps texts to texts.
+    /// The entries of a mapping in their order, or nil unless it maps texts to texts.
     fileprivate var textsByName: [(String, String)]? {
         let pairs = mapping?.compactMap { name, text -> (String, String)? in
             guard let name = name.scalar, let text = text.scalar else { return nil }

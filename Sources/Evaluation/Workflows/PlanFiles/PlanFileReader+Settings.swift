@@ -5,8 +5,9 @@ import Generators
 import Harness
 import Yams
 
+/// Reads the metrics, ablations and generator settings of a plan and of its test sets.
 extension PlanFileReader {
-    /// What holds for all test sets.
+    /// Returns the configuration that applies to all test sets.
     func configuration(
         _ fields: PlanFileFields, _ values: PlanValues, _ generators: [NamedGenerator], folders: [String]
     )
@@ -27,9 +28,9 @@ extension PlanFileReader {
         return run
     }
 
-    /// What one test set does differently from the rest of the plan.
+    /// Reads the metrics, ablations and options in which one test set differs from the rest of the plan.
     ///
-    /// - Parameter common: what holds for all test sets.
+    /// - Parameter common: the configuration of all test sets.
     func addSettings(
         _ fields: PlanFileFields, to entry: inout Plan.PlannedTestSet, _ generators: [NamedGenerator],
         common: RunConfiguration
@@ -43,7 +44,7 @@ extension PlanFileReader {
         check(run, generators, line: field.line)
     }
 
-    /// They apply to the models that have those components.
+    /// Reads `ablations`. Each row applies to the models that have its components.
     private func ablations(_ fields: PlanFileFields, _ generators: [NamedGenerator]) -> AblationRows? {
         guard let names = fields.texts("ablations") else { return nil }
         // A custom model is asked when its variants are planned.

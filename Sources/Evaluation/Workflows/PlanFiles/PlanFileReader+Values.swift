@@ -7,7 +7,7 @@ import Harness
 
 // Reads the `PlanOption`s. A value with a problem is noted and counts as absent.
 extension PlanFileReader {
-    /// What holds for all test sets. The settings of models are read with their `options`.
+    /// Returns the values that apply to all test sets. The settings of models are read with their `options` instead.
     func commonValues(_ fields: PlanFileFields) -> PlanValues {
         let replaced = givenValues.replacedNames
         let entryValues = fields.values { $0.isCommon && !replaced.contains($0.name) }
@@ -79,7 +79,8 @@ extension PlanFileReader {
         }
     }
 
-    /// A word such as `demo`, or a path.
+    /// Returns a choice of weights, such as `demo` or a path, with full paths. Returns nil and records a problem if a path is
+    /// missing.
     func weights(_ text: Placed<String>, _ name: String) -> String? {
         let choice = WeightChoice(text.value, resolvingPaths: path)
         let missing = choice.sources.compactMap { source -> String? in

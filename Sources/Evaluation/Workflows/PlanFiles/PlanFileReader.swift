@@ -7,7 +7,7 @@ import Harness
 import Tensor
 import Yams
 
-/// Reads plan files. Whatever is wrong is found before any work, and all of it at once.
+/// Reads a plan file into a `Plan`. All problems are found before any work begins, and are reported together.
 struct PlanFileReader {
     private static let fields =
         [
@@ -15,7 +15,7 @@ struct PlanFileReader {
             "paper",
         ]
         + PlanOption.all.map(\.key)
-    /// Other spellings of two of them.
+    /// The alternative spellings of two fields.
     static let synonyms = ["suites": "test_sets", "systems": "models"]
     static let keys = fields + synonyms.keys.sorted()
 
@@ -25,13 +25,15 @@ struct PlanFileReader {
     let testSetRegistry: TestSetRegistry
     /// Whether a public dataset may be absent, as in a dry run.
     let allowsMissingDatasets: Bool
-    /// What the command line puts in place of the plan's keys and `options`, with full paths.
+    /// The values from the command line that replace the plan's keys and `options`, with full paths.
     let givenValues: PlanValues
     let givenSettings: [GivenSetting]
     /// Whether weights may be absent, as in a plan that is printed for another machine.
     var allowsMissingWeights = false
     let problems = PlanFileProblems()
 
+    /// Reads the plan.
+    ///
     /// - Throws: `RunnerError.plan` with every problem.
     func read(_ root: Node) throws -> Plan {
         let plan = draft(root)
@@ -75,7 +77,7 @@ struct PlanFileReader {
         nameTablesThatCanRun(entries)
         // The common protocol converts no file, so it takes videos as they were imported.
         assign(models.imported, to: &entries, comparison: run.usesCommonProtocol ? nil : run.comparison)
-        // A misspelt generator is told already.
+        // A misspelt generator has already been reported.
         if generators.isEmpty, models.folders.isEmpty, problems.list.isEmpty {
             for entry in entries where entry.importedModels.isEmpty {
                 problems.add(
@@ -93,14 +95,14 @@ struct PlanFileReader {
         return plan
     }
 
-    /// Paths of a plan are relative to its file.
+    /// Returns the full path for one that is relative to the plan file.
     func path(_ text: String) -> String { PlanPath.full(text, in: file.parentFolder) }
 
     private func name(_ fields: PlanFileFields) -> String {
         folderName(fields) ?? URL(fileURLWithPath: file).deletingPathExtension().lastPathComponent
     }
 
-    /// The field `name`, which a folder can have.
+    /// Returns the field `name`, and records a problem unless it is a valid folder name.
     private func folderName(_ fields: PlanFileFields) -> String? {
         guard let name = fields.text("name") else { return nil }
         if name.value.isEmpty || name.value.hasPrefix(".") || name.value.contains("/") {
@@ -109,7 +111,8 @@ struct PlanFileReader {
         return name.value
     }
 
-    /// What an entry of a list names, as a word or in the first of its fields.
+    /// Returns the name in a list entry, with the entry's fields if it is a mapping. The name is the entry itself, or its field
+    /// `known[0]`.
     func named(_ entry: Placed<Node>, in list: String, _ form: String, known: [String]) -> (
         Placed<String>, PlanFileFields?
     )? {
@@ -298,12 +301,12 @@ extension PlanFileReader {
     struct NamedGenerator {
         var choice: ChosenGenerator
         var line: Int
-        /// Where its own options are; nil if it has none.
+        /// The line of its own `options`, or nil if it has none.
         var optionsLine: Int?
 
         var isProgram: Bool { !GeneratorRegistry.ids.contains(choice.id) }
 
-        /// What tables call it, as far as the plan tells.
+        /// Its name in tables, as far as the plan determines it.
         var title: String {
             choice.name ?? (try? GeneratorRegistry.generator(choice.id))?.descriptor.title
                 ?? URL(fileURLWithPath: choice.id).deletingPathExtension().lastPathComponent
@@ -312,16 +315,18 @@ extension PlanFileReader {
 
     private static let modelFields = ["model", "name", "options", "weights", "negative_prompt", "protocol"]
 
+    /// The entries under `models`, sorted by kind.
     fileprivate struct Models {
         var generators: [NamedGenerator] = []
         var imported: [Imported] = []
-        /// As `score` takes them.
+        /// The folders of finished videos, in the form that `score` takes.
         var folders: [String] = []
-        /// One for each entry with finished videos; nil for an entry that names none.
+        /// The `protocol` of each entry with finished videos, or nil for an entry that names none.
         var protocols: [Placed<String?>] = []
     }
 
-    /// Ids of generators, checkpoints, files that `i2vbench import` wrote, manifests, folders and patterns; either as a word or as a record of fields.
+    /// Reads `models`. An entry is a generator's id, a checkpoint, a script, a file from `i2vbench import`, a manifest, a
+    /// folder or a pattern. It is written as a single word or as a mapping.
     private func readModels(_ fields: PlanFileFields) -> Models {
         guard let nodes = fields.entries("models", of: "model") else {
             return Models(generators: [generator(ConsistI2VGenerator.id, at: fields.line, nil)])
@@ -393,7 +398,9 @@ extension PlanFileReader {
             generators: generators, imported: importedModels, folders: folders, protocols: protocols)
     }
 
-    /// - Parameter paths: what the entry stands for.
+    /// Returns the arguments that `score` would take for an entry with finished videos.
+    ///
+    /// - Parameter paths: the paths that the entry expands to.
     private func words(of paths: [String], _ entry: Placed<String>, _ fields: PlanFileFields?) -> [String] {
         for field in ["options", "weights", "negative_prompt"] {
             guard let odd = fields?.node(field) else { continue }
@@ -489,7 +496,7 @@ extension PlanFileReader {
         }
     }
 
-    /// The protocol of all finished videos. Those of two protocols could not be compared.
+    /// Returns the protocol of all finished videos. Different protocols are a problem, because such videos cannot be compared.
     ///
     /// - Parameter common: what the plan or the command line says.
     private func sharedProtocol(of models: Models, _ common: String?) -> String? {

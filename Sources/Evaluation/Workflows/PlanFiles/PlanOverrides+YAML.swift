@@ -6,7 +6,8 @@ import Harness
 import Samples
 import Yams
 
-// What is malformed in the plan stays as it is, for the reader to report.
+// Writes the values of the command line into a plan's YAML. Malformed parts of the plan stay as they are, for the reader to
+// report.
 extension PlanOverrides {
     /// The plan with the chosen models and test sets, and with the places of their data.
     ///
@@ -107,7 +108,7 @@ extension PlanOption {
     var isCommon: Bool { !isOfTestSet && !Self.settingNames.contains(name) }
 }
 
-// The values of the command line, beside a plan.
+// Decides which values of the command line apply to which part of a plan.
 extension PlanValues {
     /// The names of the options whose values in the plan no longer count.
     var replacedNames: Set<String> {
@@ -116,7 +117,8 @@ extension PlanValues {
         return Set(keys).union(choosesEncoding ? encodings : [])
     }
 
-    /// Values about the user's own files skip the bundled test sets; if there are only such, each gets them and rejects them.
+    /// Returns the values that apply to one entry of `test_sets`. Options about the user's own files skip the built-in test
+    /// sets. If the plan has only those, each gets the options and rejects them.
     func of(testSet entry: Node, among entries: [Node], testSetRegistry: TestSetRegistry) -> PlanValues {
         func isOwn(_ entry: Node) -> Bool {
             ![.dataset, .procedural].contains(testSetRegistry.definition(of: entry)?.source)
@@ -129,7 +131,7 @@ extension PlanValues {
 }
 
 extension TestSetRegistry {
-    /// nil for an entry of `test_sets` that names a folder or a manifest, or nothing.
+    /// Returns the definition of a built-in test set, or nil for an entry that names a folder, a manifest or nothing.
     fileprivate func definition(of entry: Node) -> TestSetDefinition? {
         let name = entry.scalar?.string ?? entry["test_set"]?.string
         return name.flatMap(ids.spelt).flatMap { try? definition($0) }
@@ -137,13 +139,15 @@ extension TestSetRegistry {
 }
 
 extension Node.Mapping {
-    /// With a name written out as `test_set: NAME`. A plan of folders needs none, and has one without fields.
+    /// The entries of `test_sets`, with a bare name expanded to `test_set: NAME`. A plan without that key gets one empty entry.
     var testSetEntries: [Node] {
         let listed = self["test_sets"] ?? .mapping([:])
         let entries = listed.sequence.map(Array.init) ?? [listed]
         return entries.map { $0.scalar == nil ? $0 : .mapping(Node.Mapping([(Node("test_set"), $0)])) }
     }
 
+    /// Replaces the metrics of the plan and of its test sets.
+    ///
     /// - Parameter metrics: as the command line names them, with paths relative to the working directory.
     mutating func replaceMetrics(with metrics: [String]) {
         let names = metrics.map { name in
@@ -163,7 +167,7 @@ extension Node.Mapping {
         self["test_sets"] = Node(entries)
     }
 
-    /// The key is new, so that errors do not name the line of the old value.
+    /// Replaces a key together with its value, so that errors do not name the line of the old value.
     fileprivate mutating func set(_ name: String, _ value: Node) {
         self[name] = nil
         self[name] = value

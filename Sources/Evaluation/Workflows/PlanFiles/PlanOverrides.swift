@@ -15,21 +15,21 @@ public struct PlanOverrides: Sendable {
     public var data: [String] = []
     /// The annotation file of the only dataset, or `SUITE=FILE`.
     public var annotations: [String] = []
-    /// Over the plan's common generator options. Those of a single test set or variant still take precedence.
+    /// Generator options that override the plan's common ones. Those of a single test set or variant still take precedence.
     public var options = GeneratorOptionValues()
     /// Factors, each as `--vary` takes it: `text-guidance=1,4,7.5`. They replace the plan's values of the same settings.
     public var vary: [String] = []
     /// Options of custom models, each as `name=value`.
     package var modelOptions: [String] = []
-    /// Models in place of the plan's `systems`.
+    /// The models that replace the plan's `models`.
     package var generators: [String] = []
-    /// In place of those of the plan and its test sets, as `--rows` takes them.
+    /// The ablation rows that replace those of the plan and its test sets, as `--rows` takes them.
     package var ablations: String?
     package var values = PlanValues()
 
     public init() {}
 
-    /// Without the options that only say where the data is, where to compute, and which part of the work to do.
+    /// These overrides without the options that only say where the data is, where to compute, and which part of the work to do.
     var affectingResults: PlanOverrides {
         var overrides = self
         overrides.tables = []
@@ -56,7 +56,7 @@ public struct PlanOverrides: Sendable {
         return given
     }
 
-    /// With full paths, because those of a plan are relative to its file.
+    /// The values with full paths. Relative ones would be taken as relative to the plan file.
     var fullValues: PlanValues {
         var full = values
         for option in PlanOption.all {
@@ -73,7 +73,7 @@ public struct PlanOverrides: Sendable {
         return full
     }
 
-    /// What takes the place of the plan's `options`, with full paths.
+    /// Returns the settings that replace the plan's `options`, with full paths.
     ///
     /// - Throws: `RunnerError.option` for a malformed factor.
     func settings() throws -> [GivenSetting] {

@@ -4,14 +4,14 @@ import Samples
 import Yams
 
 extension PlanSource {
-    /// What the argument of `sweep` or `ablate` names.
+    /// The kind of thing that the argument of `sweep` or `ablate` names.
     package enum Kind: Sendable {
         case file
         case bundled
         /// A folder, a table or a dataset. It stands for the plan that runs the bundled model on it.
         case testSet
 
-        /// A file of the user's takes precedence over a bundled plan of the same name.
+        /// Classifies an argument. A file of the user's takes precedence over a built-in plan of the same name.
         package init(_ name: String) {
             let found = FieldPattern(testSet: name) == nil ? PathKind(at: name) : .folder
             if found == .file {
@@ -25,7 +25,8 @@ extension PlanSource {
         }
 
         private static let planEndings = ["yaml", "yml", "json"]
-        /// In bytes. Parsing a dataset's annotations only to tell them from a plan would take seconds.
+        /// Files with more bytes than this count as tables. Parsing a dataset's annotations only to tell them from a plan would
+        /// take seconds.
         private static let largestPlan = 1_000_000
 
         private static func isTable(_ file: String) -> Bool {
@@ -44,7 +45,7 @@ extension PlanSource {
             return holdsRows(file)
         }
 
-        /// As the reader of test sets finds them, under anything but the keys of a plan.
+        /// Whether the reader of test sets finds rows in the file, after the keys of a plan have been removed.
         private static func holdsRows(_ file: String) -> Bool {
             guard var document = try? ManifestDocument(file: file), case .record(var record) = document.root
             else { return false }

@@ -7,7 +7,7 @@ import Yams
 
 /// A plan file, a plan that comes with the program, or a test set, with the values that replace its own.
 package struct PlanSource: Sendable {
-    /// As the user gave it. A plan without a file of its own behaves like one in the working directory.
+    /// The argument as the user gave it. A plan without a file of its own behaves like one in the working directory.
     package let name: String
     package let overrides: PlanOverrides
     package let kind: Kind
@@ -23,7 +23,8 @@ package struct PlanSource: Sendable {
         kind = Kind(name)
     }
 
-    /// What `ablate` sweeps: the same plan, with the usual ablation unless the plan or the command line chooses one.
+    /// Returns the plan that `ablate` runs: this one, with the standard ablation unless the plan or the command line chooses
+    /// one.
     package func ablated() throws -> PlanSource {
         var changed = overrides
         if changed.ablations == nil, try !hasAblations { changed.ablations = AblationRows.standard }
@@ -37,7 +38,7 @@ package struct PlanSource: Sendable {
         RecordedCommand("sweep", [name], options: options + overrides.commandOptions)
     }
 
-    /// Names the results folder, and is where relative paths start.
+    /// The path of the plan file, real or implied. It names the results folder, and relative paths start from its folder.
     private var file: String {
         guard kind == .testSet else { return name }
         let url = URL(fileURLWithPath: FieldPattern.root(ofTestSet: name)).standardizedFileURL
@@ -81,6 +82,8 @@ package struct PlanSource: Sendable {
         }
     }
 
+    /// Reads the plan with the overrides applied.
+    ///
     /// - Parameters:
     ///   - options: further options of the command that runs the plan.
     ///   - allowsMissingDatasets: whether a public dataset may be absent, as in a dry run.
@@ -119,7 +122,7 @@ package struct PlanSource: Sendable {
         return plan
     }
 
-    /// Without the values that describe the paper's files.
+    /// Returns all values of a plan that may be paths of inputs. Prompts and the values under `paper` are skipped.
     private static func possiblePaths(in node: Node) -> [String] {
         if let items = node.sequence { return items.flatMap(possiblePaths) }
         guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
@@ -174,7 +177,7 @@ package struct PlanSource: Sendable {
         try overrides.choosingEntries(of: written(), testSetRegistry: testSetRegistry)
     }
 
-    /// The plan under the keys that the reader knows.
+    /// Returns the plan's YAML, with synonyms such as `suites` renamed to the keys that the reader knows.
     private func written() throws -> Node {
         let root = try YAMLReader.compose(originalText(), file: name)
         var plan = try renaming(PlanFileReader.synonyms, in: root)
@@ -207,7 +210,7 @@ package struct PlanSource: Sendable {
 }
 
 extension Node.Mapping {
-    /// Unlike the subscript, this keeps the key with its line.
+    /// Replaces the value of a key. Unlike the subscript, this keeps the key's line number.
     fileprivate func replacing(_ name: String, with new: Node) -> Node.Mapping {
         Node.Mapping(map { key, value in (key, key.string == name ? new : value) }, .implicit, style, mark)
     }

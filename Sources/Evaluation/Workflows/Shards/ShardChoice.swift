@@ -3,11 +3,12 @@ import Foundation
 import Harness
 import Store
 
-/// Chooses the shards to merge from a results folder that may hold those of several plans and divisions.
+/// Chooses the shards to merge from a results folder, which may hold shards of several plans and of several divisions, such as
+/// `1-of-2` next to `1-of-4`.
 struct ShardChoice {
     private struct Candidate {
         var folder: String
-        /// nil if the folder holds no shard.
+        /// The shard that the folder holds, if any.
         var shard: ShardRecord?
         var hasPlan = false
         var requested = 0.0

@@ -14,11 +14,12 @@ public struct ShardMerge {
     private let planFile: String
     private let folders: [SweepFolder]
     private let codeVersion: String?
-    /// Without it, custom models must have the same keys in all shards.
+    /// Matches the custom models of the shards. If it is nil, they must have the same keys in all shards.
     var programs: ShardPrograms?
-    /// Of each plan, to name the files that differ from a shard's.
+    /// The inputs of each plan, for naming the files that differ from a shard's.
     var inputs: [RunInputs] = []
 
+    /// One shard, as read from its folder.
     private struct Part {
         var folder: SweepFolder
         var database: String
@@ -38,6 +39,8 @@ public struct ShardMerge {
         var versionText: String { versions.sorted().joined(separator: ", ") }
     }
 
+    /// Prepares a merge.
+    ///
     /// - Parameters:
     ///   - plans: the resolved plans of the sweep.
     ///   - planFile: what errors call them.
@@ -88,7 +91,8 @@ public struct ShardMerge {
         runs.compactMap(\.libraries).reduce(nil) { $1.adding($0) }
     }
 
-    /// A merged run has the machine of one shard, but results that were computed with the libraries and devices of all.
+    /// Records the libraries and device checks of all shards in the merged runs, which otherwise describe the machine of only
+    /// one.
     private func recordMachines(of parts: [Part], in store: Store) throws {
         let records = try store.runs()
         for (index, plan) in plans.enumerated() {
@@ -103,7 +107,7 @@ public struct ShardMerge {
         }
     }
 
-    /// A task that has not finished is the reason for whatever else its shard differs in.
+    /// Checks the shards of a Slurm submission. Unfinished tasks are reported first, because they explain any other difference.
     private func check(submitted jobs: SlurmCluster.Submission, in target: SweepFolder) throws -> [Part] {
         func reject(where isUnfinished: (SweepFolder) throws -> Bool) throws {
             let shards = try folders.indices.filter { try isUnfinished(folders[$0]) }.map { $0 + 1 }
@@ -136,13 +140,15 @@ public struct ShardMerge {
         return Set(try store.runs().flatMap { try store.engines(run: $0.id).map(\.code) })
     }
 
+    /// Reads all shards, and checks them against each other and against the plan.
+    ///
     /// - Parameter counts: whether work by another version than the shard's last one is held against the shard.
     private func check(earlierVersion counts: (String) -> Bool) throws -> [Part] {
         let parts = try folders.map { try part($0, earlierVersion: counts) }
         guard let first = parts.first else {
             throw RunnerError.shards("no shards", advice: "Name the folder of every shard.")
         }
-        // Shards among each other first, which tells better which of them is the odd one.
+        // The shards are compared with each other first, which shows better which of them differs.
         for part in parts.dropFirst() {
             for (run, other) in zip(part.runs, first.runs) where run.versions != other.versions {
                 throw RunnerError.unlike(
@@ -222,7 +228,7 @@ public struct ShardMerge {
                 "Repeat the shards' commands, which reuse the finished videos, and merge again.")
     }
 
-    /// Every part of one number of parts, once and finished.
+    /// Checks that all shards belong to one division, and that each of its shards is there once and is finished.
     private func requireEveryShard(_ parts: [Part]) throws {
         let (first, count) = (parts[0], parts[0].shard.count)
         if let other = parts.first(where: { $0.shard.count != count }) {
@@ -254,7 +260,7 @@ public struct ShardMerge {
 }
 
 extension ShardMerge {
-    /// What two plans can differ in, as a person would name it, with the text that is shown of each.
+    /// The aspects in which two plans can differ, each with its name and the text that an error shows for a plan.
     private static let aspects: [(what: String, text: @Sendable (RunPlan) throws -> String)] = [
         ("the test set", { "\($0.testSet.id) \($0.testSet.version)" }), ("the protocol", settings),
         ("the test set's contents", { "\($0.testSet.id), hash \($0.testSet.hash.prefix(12))…" }),
@@ -293,7 +299,7 @@ extension ShardMerge {
         }.joined(separator: "; ")
     }
 
-    /// Without the title, whose wording depends on the version that recorded it.
+    /// Describes the reference set. Its title is not used, because that depends on the version that recorded it.
     private static func reference(_ plan: RunPlan) -> String {
         guard let reference = plan.reference else { return "none" }
         return reference.hash.isEmpty
@@ -305,7 +311,7 @@ extension ShardMerge {
         return "without \(ids.isEmpty ? "none" : ids.joined(separator: ", "))"
     }
 
-    /// - Throws: `RunnerError.unlike` with the first thing in which two plans make other numbers.
+    /// Throws `RunnerError.unlike` with the first aspect in which a shard differs from the plans.
     private func requireSame(_ plans: [RunPlan], _ name: String, _ part: Part) throws {
         for (plan, run) in zip(plans, part.runs) {
             for (what, text) in Self.aspects {

@@ -36,7 +36,9 @@ package final class SweepArchive: Sendable {
     private let part: RunPart
     private let state = Mutex(State())
 
-    /// - Parameter work: where the work is done.
+    /// Prepares the backup.
+    ///
+    /// - Parameter work: the results folder in which the work is done.
     /// - Throws: `RunnerError.option` if the backup would be the results themselves.
     package init(of work: SweepFolder, _ settings: Settings, plans: [RunPlan], part: RunPart) throws {
         self.work = work
@@ -115,13 +117,13 @@ package final class SweepArchive: Sendable {
     }
 
     private func replaceContents(of store: Store) throws {
-        // The videos come first, because a store stands for the videos that it names.
+        // The videos are copied first, because a database must not name videos that are not there.
         let renamed = try saved.videoDirectory.placeFiles(in: work.videoDirectory, linking: false)
         try store.replaceContents(with: saved.store)
         try store.record(renamed)
     }
 
-    /// Returns the videos that got another name.
+    /// Copies the new videos to the backup, and returns those that got another name there.
     private func saveVideos(of store: Store) throws -> [Store.RenamedFile] {
         let known = state.withLock(\.savedVideos)
         let stamps = Dictionary(
@@ -137,8 +139,8 @@ package final class SweepArchive: Sendable {
         return renamed
     }
 
-    /// Both sides have generated the same video with different bytes, as two GPUs may. One set of numbers cannot have both, so the
-    /// side with more work goes on, and the other is kept under another name.
+    /// Resolves a conflict in which both sides have the same video with different bytes, as two GPUs may produce. The side with
+    /// more work goes on, and the other is kept under another name.
     private func keepBoth(_ store: Store) throws -> String {
         let start = "\(work.path) and \(saved.path) have different versions of the same videos"
         let backup = try Store(path: saved.store, access: .readOnly)
@@ -161,6 +163,8 @@ package final class SweepArchive: Sendable {
         return progress.videos + progress.scores
     }
 
+    /// Writes the backup.
+    ///
     /// - Throws: `RunnerError.shards` if another plan or shard has taken the backup folder meanwhile.
     package func save(_ store: Store) throws {
         state.withLock {
@@ -179,7 +183,8 @@ package final class SweepArchive: Sendable {
         state.withLock { $0.known = FileStamp.current(saved.store) }
     }
 
-    /// The first backups come sooner, at doubling intervals, so that results and failures can be seen early.
+    /// Writes the backup if its time has come. The first ones come at doubling intervals, so that results and failures can be
+    /// seen early.
     package func saveIfDue(_ store: Store) throws {
         let isDue = state.withLock { state in
             let pause = min(interval, max(Self.firstInterval, state.lastSave - state.start))

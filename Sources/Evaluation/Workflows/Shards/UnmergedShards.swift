@@ -8,7 +8,7 @@ package struct UnmergedShards: Sendable, Equatable {
     private struct Saved: Equatable {
         var folder: SweepFolder
         var date: Date
-        /// As in `ExperimentRecord`.
+        /// The time at which its last experiment was requested, as in `ExperimentRecord`.
         var requested: Double
         /// The plans of its last experiment, and those of them that are current.
         var plans: Set<String> = []
@@ -16,10 +16,10 @@ package struct UnmergedShards: Sendable, Equatable {
     }
 
     private let folder: SweepFolder
-    /// The last requested one is last.
+    /// The shards, in the order in which they were requested.
     private let shards: [Saved]
 
-    /// nil if there are none.
+    /// Returns nil if the folder has no unmerged shards.
     package init?(in path: String) throws {
         folder = SweepFolder(path)
         var pending = try folder.shardFolders.map(SweepFolder.init).compactMap(Self.saved)
@@ -32,7 +32,7 @@ package struct UnmergedShards: Sendable, Equatable {
         shards = pending.sorted { $0.requested < $1.requested }
     }
 
-    /// nil for a folder without results.
+    /// Reads the state of a folder's last experiment, or returns nil for a folder without results.
     private static func saved(_ folder: SweepFolder) throws -> Saved? {
         guard let date = folder.lastSaved else { return nil }
         let store = try Store(path: folder.store, access: .readOnly)
@@ -75,8 +75,9 @@ package struct UnmergedShards: Sendable, Equatable {
     }
 }
 
+/// Formats the age of a backup.
 package enum AgeText {
-    /// Such as `40 s`, `12 min` or `3 h`.
+    /// Returns a text such as `40 s`, `12 min` or `3 h`.
     package static func text(seconds: Double) -> String {
         switch seconds {
         case ..<90: "\(Int(max(0, seconds).rounded(.up))) s"

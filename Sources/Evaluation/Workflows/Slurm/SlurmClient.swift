@@ -4,7 +4,7 @@ import Harness
 
 /// Calls Slurm's commands. An answer that cannot be understood is an error, because jobs may be running all the same.
 struct SlurmClient {
-    /// Where the jobs are; nil for the default cluster.
+    /// The name of the cluster, or nil for the default one.
     var cluster: String?
 
     struct Job {
@@ -28,7 +28,7 @@ struct SlurmClient {
         }
     }
 
-    /// `sbatch` has not given a job's number.
+    /// The error when `sbatch` has not returned a job number.
     struct SubmitFailure: Error {
         let message: String
         /// Whether the controller may have taken the job nevertheless.
@@ -37,6 +37,8 @@ struct SlurmClient {
 
     private var clusterOptions: [String] { cluster.map { ["--clusters=\($0)"] } ?? [] }
 
+    /// Submits a script to start after `jobs` have ended.
+    ///
     /// - Throws: `SubmitFailure`, or `RunnerError.slurm` on a machine without Slurm.
     func submit(_ script: SlurmCluster.Script, at path: String, after jobs: [String]) throws -> Job {
         let wait = jobs.isEmpty ? [] : ["--dependency=afterany:" + jobs.joined(separator: ":")]
@@ -80,7 +82,7 @@ struct SlurmClient {
 
     func cancelCommand(_ jobs: [String]) -> [String] { ["scancel"] + clusterOptions + jobs }
 
-    /// Returns whether Slurm has confirmed it.
+    /// Cancels a job, and returns whether Slurm has confirmed that.
     func cancel(_ job: String) -> Bool {
         guard let answer = try? run(cancelCommand([job]), withoutVariables: ["SCANCEL_"]) else {
             return false

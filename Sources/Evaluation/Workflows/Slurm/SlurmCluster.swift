@@ -4,17 +4,20 @@ import Harness
 import Hashing
 import Store
 
+/// Submits a sweep to Slurm as two jobs: an array with a task for each shard, and a report job that merges the shards
+/// afterwards.
 package enum SlurmCluster {
+    /// The record of the submitted jobs, which is saved as `slurm/jobs.json` in the results folder.
     package struct Submission: Sendable, Hashable, Codable {
         package var array: String
-        /// Empty if Slurm took the array, but not the report job.
+        /// The number of the report job. It is empty if Slurm took the array, but not the report job.
         package var report: String
         package var shards: Int
         var plan: String
         /// This and the following are missing in the records of earlier versions.
         var command: String?
         var planHashes: [String]?
-        /// For each shard, its videos, and how many of them the results folder had already.
+        /// The number of videos of each shard, and how many of them the results folder had already.
         package var plannedVideos: [Int]?
         package var finishedVideos: [Int]?
         /// Jobs of earlier submissions that the array waits for.
@@ -59,14 +62,14 @@ package enum SlurmCluster {
         }
     }
 
-    /// What is submitted.
+    /// The scripts and the plan to submit.
     package struct Request {
         package var arrayScript: Script
         package var reportScript: Script
         package var tasks: Int
         package var plan: String
         package var planText: String
-        /// One for each test set.
+        /// The dry run of each test set.
         package var previews: [DryRunSummary]
         /// The command line that submits it again.
         package var command: String?
@@ -85,12 +88,13 @@ package enum SlurmCluster {
         }
     }
 
-    /// Where the jobs find the plan. Its text decides the name, so a later submission does not replace the copy.
+    /// Returns the path of the copy of the plan that the jobs read. It is named by its hash, so a later submission does not
+    /// replace it.
     package static func copy(ofPlan text: String, in folder: SweepFolder) -> String {
         "\(folder.jobs)/plan-\(SHA256.hex(of: text.utf8).prefix(12)).yaml"
     }
 
-    /// - Throws: `RunnerError.option` for more tasks than an array of the cluster may have.
+    /// Throws `RunnerError.option` if an array of the cluster may not have this many tasks.
     package static func check(tasks: Int) throws {
         if let largest = SlurmClient().largestArray, tasks > largest {
             throw RunnerError.option(
@@ -236,7 +240,7 @@ package enum SlurmCluster {
         return submission
     }
 
-    /// Nil only if there is no record. One that cannot be read may stand for running jobs.
+    /// Returns nil only if there is no record. An unreadable record is an error, because its jobs may be running.
     private static func recordedSubmission(in folder: SweepFolder) throws -> Submission? {
         let path = record(of: folder)
         var status = stat()
@@ -258,7 +262,7 @@ package enum SlurmCluster {
 
     private static func record(of folder: SweepFolder) -> String { folder.jobs + "/jobs.json" }
 
-    /// A script of ours begins with the name of its job, which no other script has.
+    /// Throws if a script exists that i2vbench has not written. Ours are recognised by the name of their job.
     private static func requireOwn(_ script: String) throws {
         guard let text = FileManager.default.contents(atPath: script) else { return }
         guard !String(decoding: text, as: UTF8.self).contains(#/(?m)^#SBATCH --job-name=["']?i2vbench-/#)

@@ -2,7 +2,7 @@ import Foundation
 import Harness
 import Store
 
-/// How far the last submission of a plan has come, by Slurm's queue and the tasks' backups, and what to do next.
+/// The progress of a plan's last submission, from Slurm's queue and the tasks' backups, with advice on what to do next.
 package struct SlurmStatus: Sendable, Hashable, Codable {
     package struct Task: Sendable, Hashable, Codable {
         /// Shard number, starting at 1.
@@ -108,7 +108,7 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
         return cause + jobs.advice
     }
 
-    /// Such as `shards 2, 4 are unfinished`.
+    /// Returns a text such as `shards 2, 4 are unfinished`.
     static func unfinished(_ shards: [Int]) -> String {
         let numbers =
             shards.prefix(10).map(String.init).joined(separator: ", ") + (shards.count > 10 ? ", …" : "")
@@ -135,7 +135,7 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
         }
     }
 
-    /// Logs are appended to, so the last error is that of the last submission.
+    /// Returns the last error in a log, or else its last line. Logs are appended to, so that belongs to the last submission.
     private static func lastError(in log: String) -> String? {
         guard let bytes = FileManager.default.contents(atPath: log) else { return nil }
         let lines = String(decoding: bytes.suffix(1 << 16), as: UTF8.self).split(separator: "\n")

@@ -2,14 +2,14 @@ import Harness
 import Statistics
 import Studies
 
-/// Who judges what, and in which order.
+/// Assigns the pages of a user study to raters, and orders them.
 ///
 /// Every item goes to the same number of raters, every rater gets about as many items, and any two raters share about as
 /// many (balanced incomplete blocks, drawn greedily). Pages and videos are shuffled for each rater.
 struct StudyDesign {
     /// Groups of clips to judge, each on one page.
     var items: [[Int]]
-    /// Clips of checks: a good one first, then corrupted copies of it.
+    /// The clips of each attention check: a good one first, then corrupted copies of it.
     var checks: [[Int]]
     var raters: Int
     var perItem: Int

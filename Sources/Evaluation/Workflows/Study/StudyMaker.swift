@@ -8,6 +8,7 @@ import Statistics
 import Store
 import Studies
 
+/// Creates a user study from the videos of some runs: it draws the samples, writes anonymous clips and assigns them to raters.
 package struct StudyMaker {
     package var form = BlindStudy.Form.best
     package var words: StudyWords
@@ -18,7 +19,7 @@ package struct StudyMaker {
     package var ratings = 3
     package var checks = 4
     package var seed: UInt64 = 0
-    /// Folder of real clips for checks; nil for the runs' own, else videos of the study serve.
+    /// The folder of real clips for attention checks. If it is nil, the runs' real clips are used, or else videos of the study.
     package var real: String?
 
     private static let mostChecks = 12
@@ -75,7 +76,7 @@ package struct StudyMaker {
         return (study, clips.notes)
     }
 
-    /// 128 random bits that fit into an address.
+    /// Returns 128 random bits as text that can be part of a URL.
     package static func secret() -> String {
         var random = SystemRandomNumberGenerator()
         return [random.next(), random.next()].map { (word: UInt64) in
@@ -221,13 +222,13 @@ private struct ClipWriter {
 
     private mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
 
-    /// Even sides, as H.264 wants them.
+    /// Returns the size on the page, with even sides as H.264 needs them.
     private static func size(width: Int, height: Int) -> (width: Int, height: Int) {
         let size = Framing.longerSide(atMost: longestSide, width: width, height: height)
         return (max(2, size.width / 2 * 2), max(2, size.height / 2 * 2))
     }
 
-    /// A good clip, and copies of it in which frames are shuffled and noisy.
+    /// Writes the clips of an attention check: a good clip, and copies of it with shuffled and noisy frames.
     mutating func writeCheck(_ path: String, others: Int, number: Int) throws -> [Int] {
         let reader = try VideoReader(path: path)
         let rate = reader.properties.frameRate?.value ?? 8
@@ -282,7 +283,7 @@ private struct ClipWriter {
         return clips.count - 1
     }
 
-    /// Fills the files that are shown together up to the size of the largest, with a box that players skip.
+    /// Pads the files that are shown together to the size of the largest, with an MP4 box that players skip.
     func level() throws {
         for together in Dictionary(grouping: clips, by: \.sample).values { try level(together) }
     }
@@ -300,7 +301,7 @@ private struct ClipWriter {
                 try handle.seekToEnd()
                 try handle.write(contentsOf: box)
                 try handle.close()
-                // Neither does the time of the last change give an order away.
+                // The modification date must not reveal the order of the models either.
                 try FileManager.default.setAttributes(
                     [.modificationDate: Date(timeIntervalSince1970: 0)], ofItemAtPath: file.path)
             } catch {

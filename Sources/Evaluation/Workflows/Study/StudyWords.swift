@@ -5,13 +5,16 @@ import Harness
 import Studies
 import Yams
 
+/// Reads the questions and other texts of a user study from YAML.
 extension StudyWords {
-    /// The words that come with the program, as a file to change.
+    /// Returns the built-in texts as YAML, for the user to edit.
     package static func template(_ form: BlindStudy.Form) -> String {
         Bundle.module.text("Questions/\(form.rawValue).yaml")
     }
 
-    /// - Parameter file: nil for the words that come with the program. What the file lacks is taken from them.
+    /// Reads the texts.
+    ///
+    /// - Parameter file: a file with custom texts, or nil. Texts that it lacks are the built-in ones.
     package init(_ form: BlindStudy.Form, file: String? = nil) throws {
         let name = "\(form.rawValue).yaml"
         let standard = try Self.read(Self.template(form), file: name)

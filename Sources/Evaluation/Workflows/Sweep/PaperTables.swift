@@ -14,7 +14,7 @@ struct PaperTables {
 
     private let documents: [(number: Int, document: Document)]
 
-    /// nil where no test set names a table.
+    /// Returns nil if no table can be filled.
     init?(_ runs: [Run]) {
         documents = Self.numbers.compactMap { number in
             // A cheaper run must not replace the table of an earlier one that followed the paper.

@@ -39,12 +39,14 @@ public struct SweepEvaluation: Sendable {
     package var filter = PlanFilter()
     package var threads = ProcessInfo.processInfo.activeProcessorCount
     package var part = RunPart.whole
-    /// Its folder is that of the whole plan, also in a shard.
+    /// The context. Its folder is that of the whole plan, also in a shard.
     package var context: EvaluationContext
     /// Where the results are backed up, and how many seconds lie between two backups.
     package var backup: SweepArchive.Settings?
     private var root: ResultFolder { context.folder }
 
+    /// Reads a plan.
+    ///
     /// - Parameters:
     ///   - plan: a plan file, a test set, or `paper` for the tables of the ConsistI2V paper.
     ///   - folder: where results go; `runs/` and the plan's name unless told otherwise.
@@ -87,7 +89,7 @@ public struct SweepEvaluation: Sendable {
         return command?.text ?? "i2vbench merge PLAN"
     }
 
-    /// Creates the results folder and notes whose it is.
+    /// Creates the results folder and records its inputs.
     package func makeFolder() throws { _ = try root.make() }
 
     /// Reserves the results folder while `body` runs. A driver has to be made after that, because it keeps the folder's path.
@@ -127,7 +129,7 @@ public struct SweepEvaluation: Sendable {
         return report
     }
 
-    /// The same, with an interruption as part of the results.
+    /// Runs the driver. Unlike `run`, this returns an interruption as part of the results.
     package func results(of driver: EvaluationDriver, observer: any RunObserver, interruption: Interruption)
         throws -> SweepReport
     {
@@ -180,7 +182,7 @@ public struct SweepEvaluation: Sendable {
             lacksNamedMetric: results.lacksNamedMetric)
     }
 
-    /// Returns false if a table or a figure could not be made.
+    /// Writes the plan's tables and figures for a paper. Returns false if one could not be made.
     private func refreshPaper(
         _ results: EvaluationDriver.Results, of driver: EvaluationDriver, _ observer: any RunObserver
     ) throws -> Bool {
@@ -226,7 +228,8 @@ public struct SweepReport: Sendable {
         return SweepDocument(title: experiment.title, testSets, paperTables: experiment.paperTables).page
     }
 
-    /// 0, 2 (some samples or metrics are missing), 69 (no metric of any test set has its weights), 130 (interrupted).
+    /// The exit code: 0, 2 (some samples or metrics are missing), 69 (no metric of any test set has its weights) or 130
+    /// (interrupted).
     public var exitCode: Int32 {
         let codes = Set(outcomes.map(\.exitCode))
         if codes.contains(130) { return 130 }
@@ -239,7 +242,7 @@ public struct SweepReport: Sendable {
 /// The store of a merge: all shards, checked against each other and against the plan.
 private struct MergedStorage: ResultStorage {
     let planFile: String
-    /// Empty for those in the results folder that match the plan.
+    /// The folders of the shards. If it is empty, those in the results folder that match the plan are used.
     let shards: [String]
     let target: SweepFolder
     let context: EvaluationContext

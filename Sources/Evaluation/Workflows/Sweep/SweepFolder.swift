@@ -15,12 +15,12 @@ public struct SweepFolder: Sendable, Hashable {
     /// Scripts, logs and states of Slurm jobs.
     package var jobs: String { path + "/slurm" }
 
-    /// Where a shard's results lie in those of the whole plan.
+    /// Returns the default folder of a shard, inside the results of the whole plan.
     package func shard(_ position: Int, of count: Int) -> SweepFolder {
         SweepFolder("\(path)/shards/\(position)-of-\(count)")
     }
 
-    /// The folders of the shards that have no other one, in the order of their numbers.
+    /// The folders under `shards/`, in the order of their numbers.
     var shardFolders: [String] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path + "/shards")) ?? []
         return names.filter { !$0.hasPrefix(".") }
@@ -65,7 +65,7 @@ public struct SweepFolder: Sendable, Hashable {
 }
 
 extension Shard {
-    /// - Parameter shard: nil for the whole plan.
+    /// Returns a text such as `shard 2/4`, or `the whole plan` for nil.
     static func title(of shard: Shard?) -> String { shard.map { "shard \($0)" } ?? "the whole plan" }
 }
 

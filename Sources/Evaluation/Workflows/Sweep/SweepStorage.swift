@@ -17,7 +17,7 @@ final class SweepStorage: ResultStorage {
     private let part: RunPart
     private let backup: SweepArchive.Settings?
     private let interruption: Interruption
-    /// Held during a backup. Empty after the last one.
+    /// The open database and its backup. The lock is held during a backup, and the value is nil after the last one.
     private let opened = Mutex<Opened?>(nil)
 
     init(
@@ -71,7 +71,8 @@ final class SweepStorage: ResultStorage {
         }
     }
 
-    /// Videos move to other shards when the plan or the number of shards changes, so every store of the results is asked.
+    /// Copies finished videos from all other databases of these results. Videos move to other shards when the plan or the
+    /// number of shards changes.
     func take(_ work: [EarlierWork], into store: Store, observer: any RunObserver) throws {
         if part.isShard { try store.renewExperiment() } else { try folder.supersedeShards(in: store) }
 

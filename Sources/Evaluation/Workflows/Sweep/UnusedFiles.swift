@@ -12,7 +12,7 @@ package struct UnusedFiles {
         package enum Kind: String, Encodable { case videos, shard, delivery }
 
         package var kind: Kind
-        /// Relative to the results folder, like `files`.
+        /// The folder, relative to the results folder like `files`.
         package var folder: String
         package var videos: Int
         package var files: [String]
@@ -31,6 +31,8 @@ package struct UnusedFiles {
     private let storePath: String
     private let results: String?
 
+    /// Finds the unused files. Nothing is removed yet.
+    ///
     /// - Parameters:
     ///   - results: the results folder, if the database lies in another one.
     ///   - followsLink: whether to look into `videos` if that is a link. Copies of the results folder then share it.
@@ -68,7 +70,8 @@ package struct UnusedFiles {
         measure()
     }
 
-    /// Commands may have been given these videos, here or in other results folders. They need them for their pages and for further metrics.
+    /// Returns the videos that no command has been given as inputs, here or in other results folders. Such commands need them
+    /// for their pages and for further metrics.
     private mutating func withoutInputs(_ videos: [Store.OwnVideo], of store: Store) throws -> [Store
         .OwnVideo]
     {
@@ -125,7 +128,8 @@ package struct UnusedFiles {
         }
     }
 
-    /// What custom models had delivered when a command was killed. An unfinished test set may still take it up.
+    /// Adds the videos that custom models had delivered when a command was killed, unless an unfinished test set may still use
+    /// them.
     private mutating func addDeliveries(of store: Store) throws {
         let testSets = try store.lastExperiment(in: URL(fileURLWithPath: root.path))?.testSets ?? []
         guard testSets.allSatisfy({ $0.status == .current }) else { return }

@@ -129,18 +129,18 @@ struct PairFlows {
 /// renderer's: the share of the speed that goes the right way, 1 for the same movement, below 0 for the way back, and
 /// what goes to its right. Means over pixels and frames let what flickers without going anywhere cancel out.
 struct FlowDirection {
-    /// Over the steps from each frame to the next in which anything moves; nil where nothing ever does.
+    /// The statistics over the steps from each frame to the next in which anything moves. They are nil if nothing ever does.
     let along: Summary?
     let across: Summary?
 
-    /// The mean lies within 45° of the right way, however small it is.
+    /// Whether the mean flow is within 45° of the right direction, however small it is.
     var isRight: Bool {
         guard let along, let across else { return false }
         return along.mean > 0 && abs(across.mean) <= along.mean
     }
 
-    /// And it stands two standard errors or more above 0, which noise seldom does, and above a twentieth of the right
-    /// speed: in stills, whose frames all err alike, the demo's RAFT sees up to 3 %.
+    /// Whether the mean is also at least two standard errors above 0, which noise seldom is, and a twentieth of the right
+    /// speed. In static videos, whose frames all have the same error, the demo's RAFT sees up to 3 %.
     var isSure: Bool {
         guard isRight, let along else { return false }
         let standardError = (along.standardDeviation ?? 0) / Double(along.count).squareRoot()

@@ -69,7 +69,7 @@ package struct ValidationFeatures {
             prompt: try descriptors.promptKeys.tensors { try originals[textIndex].prompt($0) })
     }
 
-    /// Returns nil if the network has to run.
+    /// Returns a feature that can be assembled from those of the uncorrupted clips, or nil if the network has to run.
     private func knownFeature(_ key: FeatureKey, of frames: [RGBImage], replacingClip index: Int) throws
         -> Tensor?
     {
@@ -105,6 +105,7 @@ extension Set<FeatureKey> {
     }
 }
 
+/// The features of some clips in memory, as a set for distribution metrics.
 struct ValidationSet: FeatureSet {
     let name: String
     private let clips: [ClipFeatures]
@@ -115,7 +116,7 @@ struct ValidationSet: FeatureSet {
 
     func metadata(of video: Int) -> VideoMetadata { clips[video].metadata }
 
-    /// Both sides come from one program with one set of weights.
+    /// Returns nil, because both sets are computed here with the same weights.
     func weights(_ key: FeatureKey) -> String? { nil }
 
     func features(_ key: FeatureKey, of video: Int) throws -> Tensor { try clips[video].frames(key) }

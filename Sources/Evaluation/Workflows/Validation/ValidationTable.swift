@@ -61,6 +61,7 @@ package struct ValidationTable: Sendable, Codable {
     }
 }
 
+/// The expectation that a metric rises or falls as one corruption gets stronger.
 package struct ValidationClaim: Sendable, Hashable, Codable {
     package enum Trend: String, Sendable, Hashable, Codable { case rises, falls }
 
