@@ -9,12 +9,13 @@ import Store
 import Synchronization
 import Tensor
 
-/// The features in a store, found by what they were made from.
+/// Looks up cached features in the database. A feature's address consists of the network that made it, the preprocessing, and
+/// the hash of the video, image or prompt.
 package struct FeatureCache: Sendable {
     package let store: Store
-    /// What new features are computed with; nil where none are.
+    /// The version and kernels that new features are recorded with, or nil if none are computed.
     package let engine: EngineRecord?
-    /// What makes features, by the names in their keys; those of pixels alone are missing.
+    /// The record of each network, by the extractor name in feature keys. Features that need no network have none.
     private let networks: [String: ExtractorRecord]
 
     package init(
@@ -28,7 +29,7 @@ package struct FeatureCache: Sendable {
         ) { first, _ in first }
     }
 
-    /// The features that a plan's metrics read.
+    /// Makes the cache for the features that a plan's metrics read.
     package init(_ store: Store, _ plan: RunPlan, engine: EngineRecord? = nil) {
         self.init(
             store, plan.metrics.flatMap { $0.components ?? [] }, arithmetic: plan.scoringArithmetic,
@@ -39,24 +40,25 @@ package struct FeatureCache: Sendable {
         networks[key.extractor] ?? ExtractorRecord(key.extractor, nil, arithmetic: "exact")
     }
 
-    /// What made some features.
+    /// Returns the records of the extractors of these features, each once.
     package func extractors(of keys: some Sequence<FeatureKey>) -> [ExtractorRecord] {
         Set(keys.map(extractor)).sorted { $0.hash < $1.hash }
     }
 
     func weights(_ key: FeatureKey) -> String { extractor(key).weightsHash }
 
-    /// What a feature describes.
+    /// The video, image or prompt that a feature is computed from.
     package enum Subject {
-        /// The frames of a video, by their content. Some files do not state their rate, so that alone does not tell
-        /// features apart that depend on it. Features of pairs belong to `pair`: the video with its real clip.
+        /// The frames of a video, by the hash of their contents. The metadata adds the frame rate, which some features depend
+        /// on and some files do not state. Features of paired metrics belong to `pair`, the hash of the video with its
+        /// reference clip.
         case frames(String, VideoMetadata, pair: String? = nil)
         /// An input image, by its hash.
         case image(String)
         case prompt(String)
     }
 
-    /// Where a feature is kept.
+    /// Returns the key under which the database keeps a feature.
     package func address(_ key: FeatureKey, of subject: Subject) -> FeatureRecord.Address {
         let (kind, content, rate): (FeatureRecord.Kind, String, String) =
             switch subject {
@@ -73,7 +75,7 @@ package struct FeatureCache: Sendable {
             content: content)
     }
 
-    /// Which features of several videos are not there yet, in one look at the store.
+    /// Returns the missing features of each video, with one query. A key also counts as present if its `whole` is.
     package func missing(_ keys: [FeatureKey], of videos: [Subject]) throws -> [[FeatureKey]] {
         let addresses = videos.map { video in
             keys.map { [$0, $0.whole].compactMap(\.self).map { address($0, of: video) } }
@@ -102,13 +104,14 @@ extension ExtractorRecord {
     }
 }
 
-/// A video of a set, as far as its features in the store are found by it.
+/// One video of a set, with the values that are needed to look up its features.
 package struct SetVideo: Sendable, Hashable, Codable {
-    /// SHA-256 of what was seen of the file.
+    /// The hash of the frames that metrics saw; see `FrameView.content`.
     package var content: String
     package var metadata: VideoMetadata
     var prompt: String?
-    /// Videos of one sample are not independent, which error estimates must know. nil for a folder of reference videos.
+    /// The id of its sample, or nil in a folder of reference videos. Error estimates need it, because videos of one sample are
+    /// not independent.
     package var sample: String?
 
     private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
@@ -127,7 +130,7 @@ package struct StoredFeatureSet: FeatureSet {
     package let videos: [SetVideo]
     private let interruption: Interruption?
     private let cache: FeatureCache
-    /// What counts as one: a video, or a single picture of an array of images.
+    /// The members of the set. Each is a video, or one image of an array of images.
     private let addresses: [(video: Int, row: Int?)]
     /// The array that was read last: its pictures are asked for one after another.
     private let recent = Recent()
@@ -187,7 +190,7 @@ package struct StoredFeatureSet: FeatureSet {
         return record.tensor
     }
 
-    /// Where a feature is kept; nil for that of a prompt that the video does not have.
+    /// Returns the address of a feature, or nil for a prompt's feature if the video has no prompt.
     private func address(_ key: FeatureKey, of video: SetVideo) -> FeatureRecord.Address? {
         guard key.isText else { return cache.address(key, of: .frames(video.content, video.metadata)) }
         return video.prompt.map { cache.address(key, of: .prompt($0)) }
@@ -201,7 +204,7 @@ package struct StoredFeatureSet: FeatureSet {
         }
     }
 
-    /// Names the set's contents, whatever the videos' places.
+    /// A hash of the set's contents, which does not depend on the videos' paths.
     package var contentHash: String {
         SHA256.hex(
             of: videos.map { "\($0.content) \($0.metadata.framesPerSecond) \($0.prompt ?? "")" }

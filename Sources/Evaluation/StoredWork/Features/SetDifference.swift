@@ -4,7 +4,8 @@ import Metrics
 import Planning
 import Statistics
 
-/// Another size, shape or length than the reference's moves distances between sets by itself.
+/// A difference in size, aspect ratio or length between a set of videos and its reference set. Such a difference changes
+/// distribution metrics by itself, so reports warn of it.
 package struct SetDifference {
     package var kind: ScoreFact.Kind
     package var caution: SetValue.Caution

@@ -10,9 +10,9 @@ package struct SetScoreKey: Hashable {
         /// SHA-256 of the frames that were read.
         let content: String
         let framesPerSecond: Double
-        /// Only for a metric that reads it.
+        /// The prompt, if the metric reads it.
         let prompt: String?
-        /// Equal for videos of the same sample, also across both sets; error estimates depend on it.
+        /// A number that is equal for videos of the same sample, also across both sets. Error estimates depend on it.
         let group: Int?
     }
 
@@ -20,7 +20,7 @@ package struct SetScoreKey: Hashable {
     let version: Int
     /// Hash of the weights and the arithmetic.
     let weights: String
-    /// In order, because Inception Score splits a set as it comes.
+    /// The videos in their order, which matters because Inception Score splits a set in that order.
     let videos: [Video]
     let referenceVideos: [Video]?
     /// SHA-256 of the files with the reference's means and covariances.
@@ -58,7 +58,7 @@ package struct SetScoreKey: Hashable {
             of: (head + lines(videos) + lines(referenceVideos ?? [])).joined(separator: "\n").utf8)
     }
 
-    /// What earlier versions stored in place of `digest`. It serves only to verify their values, never to reuse them.
+    /// Returns the digests that earlier versions stored. They serve only to verify those values, never to reuse them.
     ///
     /// - Parameter reference: `VideoSets.hash(of:)`.
     package static func earlierDigests(_ metric: MetricInfo, videos: StoredFeatureSet, reference: String)

@@ -3,8 +3,8 @@ import Media
 import Planning
 import Store
 
-/// What was found in a video's pixels while it was decoded. It is kept by content, next to the traits of files, so a report
-/// has the same notes when its scores are reused.
+/// Stores and reads the findings from decoding a video, such as its bars. They are kept by content hash with the traits of
+/// files, so a report has the same notes when its scores are reused.
 package struct StoredFindings {
     package let store: Store
 
@@ -12,7 +12,7 @@ package struct StoredFindings {
         self.store = store
     }
 
-    /// nil for a video whose first frame is not checked against its real video.
+    /// Returns the key for the fits that a video's first frame matches, or nil if it is not checked against its real video.
     package static func key(ofFits video: RunVideo, in plan: RunPlan) -> String? {
         guard let cuts = plan.hashed.cuts, cuts.rules[video.variantIndex].checksWindow, let file = video.file,
             let real = cuts.sources[video.sample]
@@ -24,7 +24,7 @@ package struct StoredFindings {
 
     package func fits(_ key: String) throws -> [ReferenceWindow.Fit]? { try read(key) }
 
-    /// Replaces what an earlier version of the detection has found.
+    /// Stores the findings, unless they equal the stored ones. Those of an earlier version of the detection are replaced.
     package func keep(_ findings: PictureFindings, of content: String) throws {
         if try findings != picture(content) ?? PictureFindings() {
             try keep(findings, under: PictureFindings.key(of: content))
@@ -33,7 +33,7 @@ package struct StoredFindings {
 
     func picture(_ content: String) throws -> PictureFindings? { try read(PictureFindings.key(of: content)) }
 
-    /// Those of all videos and input images, by their content.
+    /// Returns the findings of all videos and input images, by content hash.
     package func pictures() throws -> [String: PictureFindings] {
         try store.traits(withPrefix: PictureFindings.key(of: "")).compactMapValues { traits in
             try traits.first.map { try CanonicalJSON.value(PictureFindings.self, $0.description) }

@@ -6,15 +6,15 @@ import Metrics
 import Planning
 import Store
 
-/// The sets of videos that a run's metrics of sets compare, with their features in the store.
+/// Builds the sets of videos that a run's distribution metrics compare, from the features in the database.
 package struct VideoSets {
     let plan: RunPlan
-    /// Of the run, by variant, then in the order of samples and seeds.
+    /// The videos of the run, ordered by variant, then by sample and seed.
     package let videos: [RunVideo]
     let scores: [Int64: [ScoreRecord]]
     private let samples: [String: SampleRecord]
     private let cache: FeatureCache
-    /// Ends the reading of features.
+    /// An interruption ends the reading of features.
     private let interruption: Interruption?
 
     package init(
@@ -42,7 +42,7 @@ package struct VideoSets {
         return plan.inOrderOfSets(found)
     }
 
-    /// Why no video of a variant adds to the value, where all are left out: none of them has a prompt, for example.
+    /// Returns the reason if all videos of a variant are skipped, for example because none has a prompt.
     package func omission(of variantIndex: Int, _ metric: MetricInfo) -> Reason? {
         let reasons = videos.filter { $0.variantIndex == variantIndex && $0.file != nil }.map { video in
             if let score = scores[video.id]?.first(where: { $0.metric == metric.id }) {
@@ -53,7 +53,7 @@ package struct VideoSets {
         return reasons.contains(nil) ? nil : reasons.first ?? nil
     }
 
-    /// What the user has to answer before a variant's videos join the set; nil if none waits for that.
+    /// Returns the question that the user has to answer before a variant's videos join the set, or nil.
     package func openQuestion(of variantIndex: Int, _ metric: String) -> Reason? {
         for video in videos where video.variantIndex == variantIndex {
             let cause = scores[video.id]?.first { $0.metric == metric }?.cause
@@ -101,11 +101,13 @@ package struct VideoSets {
         }
     }
 
-    /// What tells references apart, also for metrics that compare with none.
+    /// Returns the hash of a reference set, or else that of the plan's reference. It is empty if there is neither.
     package func hash(of reference: StoredFeatureSet?) -> String {
         reference?.contentHash ?? plan.reference?.hash ?? ""
     }
 
+    /// Returns the key of a metric's value for these sets.
+    ///
     /// - Parameter reference: nil for a metric that compares with none, and for statistics from a file.
     package func key(
         _ planned: MetricInfo, _ metric: any SetMetric, videos: StoredFeatureSet, reference: StoredFeatureSet?
@@ -120,8 +122,8 @@ package struct VideoSets {
 }
 
 extension RunPlan {
-    /// The videos of one variant in the order of the plan. The user's own files have none: they are in the natural order of their
-    /// names, so that protocols that shuffle (Inception Score) give the same value when a manifest's lines change places.
+    /// Returns one variant's videos in the order that distribution metrics read them. That is the plan's order, but the user's
+    /// own files are sorted by name, so that Inception Score stays the same when a manifest's lines are reordered.
     package func inOrderOfSets(_ videos: [RunVideo]) -> [RunVideo] {
         guard testSet.areUserFiles || hashed.isDatasetLikeFolder else { return videos }
         return videos.sorted { left, right in

@@ -7,7 +7,7 @@ import Synchronization
 /// Opening a database takes milliseconds, which add up in a project with hundreds. With the images, the search for finished
 /// videos need not open those of other test sets a second time.
 package final class NeighbourSurvey: Sendable {
-    /// By the path of the database. A sample without an image counts as nil.
+    /// The hashes of the input images, by the path of the database. A sample without an image counts as nil.
     private let images = Mutex<[String: Set<String?>]>([:])
 
     /// Listing more would take longer than opening the database again.
@@ -15,7 +15,8 @@ package final class NeighbourSurvey: Sendable {
 
     package init() {}
 
-    /// A database that cannot be read has no records here. It is named when its videos are looked for.
+    /// Returns the records of custom models and metrics in these databases. An unreadable one is skipped here, and reported
+    /// when its videos are looked for.
     package func programRecords(in paths: [String]) -> [ProgramRecord] {
         paths.flatMap { path -> [ProgramRecord] in
             guard let neighbour = try? Store(neighbourAt: path) else { return [] }
@@ -26,7 +27,7 @@ package final class NeighbourSurvey: Sendable {
         }
     }
 
-    /// False only if the database has been read, and has none of these images.
+    /// Returns false only if the database has been read and has none of these images.
     package func mayHave(anyOf wanted: Set<String?>, at path: String) -> Bool {
         guard let known = images.withLock({ $0[path] }) else { return true }
         return !known.isDisjoint(with: wanted)

@@ -7,7 +7,7 @@ import Store
 /// Where results go: a named folder, or a folder below `runs/` named after the input. Different inputs never share a
 /// folder.
 public struct ResultFolder: Sendable {
-    /// nil for a folder that somebody named.
+    /// The name below `runs/`, or nil if the user has given a path, which is then in `named`.
     private let name: String?
     private let named: String
     /// Full paths of the user's files; none for test sets that need none, whose folders their names keep apart.
@@ -15,7 +15,7 @@ public struct ResultFolder: Sendable {
     /// Whether the inputs are finished videos, and not a test set or a plan.
     private let isScoring: Bool
 
-    /// Tells whose a folder is.
+    /// The name of the file in a results folder that lists the inputs it belongs to.
     private static let note = "inputs.txt"
 
     /// Whether the user left the choice to the program. Only then is finished work taken from the other folders in `runs/`.
@@ -33,6 +33,8 @@ public struct ResultFolder: Sendable {
         return folder
     }
 
+    /// Makes the default folder of a sweep.
+    ///
     /// - Parameters:
     ///   - name: of a test set or plan.
     ///   - file: the plan, or the user's files that the test set is made of.
@@ -41,6 +43,8 @@ public struct ResultFolder: Sendable {
         inputs = file.map { [URL(fileURLWithPath: $0).resolvingSymlinksInPath().path] } ?? []
     }
 
+    /// Makes the default folder for scoring finished videos.
+    ///
     /// - Parameter videos: files, folders, patterns or manifests, as they were given.
     package init(scoring videos: [String]) {
         (named, isScoring) = ("", true)
@@ -52,7 +56,7 @@ public struct ResultFolder: Sendable {
         let common = parts.dropFirst().reduce(parts.first ?? []) { common, path in
             zip(common, path).prefix { $0 == $1 }.map(\.0)[...]
         }
-        // Several models are called after themselves.
+        // The folder for several models joins their names, as in `a-b`.
         let modelNames = videos.map(Self.modelName)
         let names = Set(modelNames.compactMap(\.self)).sorted().joined(separator: "-")
         guard videos.count < 2 || modelNames.contains(nil) || names.count > Self.longestName else {
@@ -67,7 +71,7 @@ public struct ResultFolder: Sendable {
         name = isSole && kind != .folder ? (title as NSString).deletingPathExtension : title
     }
 
-    /// Most letters of a name that is made of several.
+    /// The largest number of characters in a name that joins several models.
     private static let longestName = 60
 
     /// The name of a folder, or of `NAME=FOLDER`; nil for other videos.
@@ -159,7 +163,8 @@ public struct ResultFolder: Sendable {
         }
     }
 
-    /// Inputs beside `runs/` are noted by their paths from there, so that a project can be moved as a whole.
+    /// Returns the path of an input relative to the working directory if it is inside it, so that a project can be moved as a
+    /// whole.
     private static func portable(_ input: String) -> String {
         input.hasPrefix(home) ? String(input.dropFirst(home.count)) : input
     }
@@ -178,14 +183,15 @@ public struct ResultFolder: Sendable {
         owner(of: path) == inputs.map(Self.portable) && !belongsToSweep(path)
     }
 
-    /// Scoring a test set's own clips must not replace the results of its sweep, whose videos `prune` would then delete.
+    /// Whether the folder has a sweep's videos. Scoring a test set's own clips must not replace those results, because `prune`
+    /// would then delete the videos.
     private func belongsToSweep(_ path: String) -> Bool {
         isScoring && PathKind(at: path + "/videos") == .folder
     }
 
     private func isOurs(_ path: String) -> Bool {
         if owner(of: path) != nil { return isClaimed(path) }
-        // What has no note belongs to a test set or plan of that name.
+        // A folder without `inputs.txt` belongs to a test set or plan of that name.
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         return !isScoring || names.allSatisfy { $0.hasPrefix(".") }
     }

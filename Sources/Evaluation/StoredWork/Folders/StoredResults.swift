@@ -7,9 +7,9 @@ import Planning
 import Store
 import Workers
 
-/// Answers what planning asks about a results folder, and writes the files that it hands over.
+/// Gives planning access to a results folder: it reads the databases, and writes corrected tables and converted videos.
 package struct StoredResults: PlanningHost {
-    /// What a command may add to the folder.
+    /// The files that a command may add to the folder.
     package enum Access: Sendable {
         case dryRun
         /// Only copies of videos, without which the plan would be another one.
@@ -17,10 +17,10 @@ package struct StoredResults: PlanningHost {
         case everything
     }
 
-    /// Paths. The first is the command's own. Others are passed over if they are damaged, and so are their results.
+    /// The paths of the databases. The first is the command's own. The others are skipped if they are damaged.
     private let stores: [String]
     private let access: Access
-    /// nil if the user has named the database, whose folder then takes its place.
+    /// The results folder. It is nil if the user has named the database, whose folder is then used.
     package var folder: ResultFolder?
     /// Whether the user declares the last edits of custom models and metrics harmless.
     package var keepsVideos = false
@@ -125,10 +125,12 @@ package struct StoredResults: PlanningHost {
 }
 
 extension PlanResolver {
+    /// Makes a resolver.
+    ///
     /// - Parameters:
-    ///   - programs: those of the user's that have been asked already what they are.
-    ///   - store: path of the store that remembers a video on which the program crashes while its first frame is cut out;
-    ///     nil where nothing may be written.
+    ///   - programs: the cache of the user's scripts and their descriptions.
+    ///   - store: the path of the database that records a video whose decoding crashes the process; nil if nothing may be
+    ///     written.
     public init(
         suites testSetRegistry: TestSetRegistry, locator: WeightLocator,
         programs: ExternalPrograms = ExternalPrograms(),

@@ -4,8 +4,9 @@ import Planning
 import Statistics
 import Store
 
+/// Decides which absent videos count as missing. Models that were given different samples or seeds do not lack each other's.
 extension [RunVideo] {
-    /// Without the others' samples where variants have none in common: they stand side by side, and none lacks any.
+    /// The videos that the variants are expected to have. If no two variants share a sample, absent videos are not expected.
     package var expected: [RunVideo] {
         let finished = filter { $0.status == .finished }
         let samples = Dictionary(grouping: finished, by: \.sample).mapValues {
@@ -17,7 +18,8 @@ extension [RunVideo] {
         return withinBlocks.filter { few[$0.sample]?.contains($0.seed) ?? true }
     }
 
-    /// If blocks of variants share no sample, as for one method on two base models, a variant lacks only the samples of its own block.
+    /// The videos without the absent ones whose samples belong to another block. A block is a group of variants that share
+    /// samples, such as those of one base model.
     private var withinBlocks: [RunVideo] {
         guard contains(where: \.isAbsent) else { return self }
         let present = filter { !$0.isAbsent }
@@ -46,7 +48,7 @@ extension [RunVideo] {
 }
 
 extension RunPlan {
-    /// What reports call a video.
+    /// Returns the key by which reports identify a video.
     package func key(of video: RunVideo, category: String) -> ReportContent.VideoKey {
         let variant = variants[video.variantIndex]
         return ReportContent.VideoKey(

@@ -13,7 +13,7 @@ public final class Interruption: Sendable {
     @discardableResult
     public func request() -> Int { count.wrappingAdd(1, ordering: .relaxed).oldValue }
 
-    /// - Throws: `CancellationError` once the run should end.
+    /// Throws `CancellationError` if a stop was requested or the task is cancelled.
     public func check() throws {
         if isRequested || Task.isCancelled { throw CancellationError() }
     }

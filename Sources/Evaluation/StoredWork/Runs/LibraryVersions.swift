@@ -12,7 +12,7 @@ import Tensor
 ///
 /// They are part of no key, so that updating the system does not discard finished work.
 package struct LibraryVersions: Sendable, Hashable, Codable {
-    /// Each lists several versions if a run was resumed or merged with different ones.
+    /// Each library has several versions if a run was resumed or merged with different ones.
     private var ffmpeg: [String]
     private var x264: [String]
     private var fftw: [String]
@@ -24,7 +24,7 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
         ["FFmpeg": \.ffmpeg, "x264": \.x264, "FFTW": \.fftw, "OpenBLAS": \.openblas]
     }
 
-    /// Cost: loads the libraries, which commands that compute nothing avoid.
+    /// The versions on this machine. Reading them loads the libraries, so commands that compute nothing avoid it.
     package static let current = LibraryVersions(
         ffmpeg: [FFmpegLibrary.version], x264: [FFmpegLibrary.x264Version ?? "none"],
         fftw: [FourierLibrary.version], openblas: [LinearAlgebraLibrary.release ?? "none"])
@@ -38,7 +38,7 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
         return both
     }
 
-    /// Such as `FFmpeg 6.1.1, x264 164 r3108, FFTW 3.3.10, OpenBLAS 0.3.26`.
+    /// A text such as `FFmpeg 6.1.1, x264 164 r3108, FFTW 3.3.10, OpenBLAS 0.3.26`.
     package var text: String {
         Self.libraries.map { "\($0.key) \(self[keyPath: $0.value].joined(separator: " and "))" }
             .joined(separator: ", ")
@@ -64,7 +64,7 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
 }
 
 extension RunRecord {
-    /// Nil for runs of versions that did not record them.
+    /// The libraries of the run, or nil if its version did not record them.
     package var libraries: LibraryVersions? {
         (try? CanonicalJSON.value(MachineDescription.self, machine))?.libraries
     }

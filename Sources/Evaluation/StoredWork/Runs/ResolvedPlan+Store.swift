@@ -9,7 +9,7 @@ import Store
 import Tensor
 import Workers
 
-// A plan as a database has it.
+// Converts a plan to the records of a database, and looks up its videos there.
 extension ResolvedPlan {
     package func request(_ environment: RunEnvironment) throws -> RunRequest {
         var machine = environment.machine
@@ -26,7 +26,9 @@ extension ResolvedPlan {
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
     }
 
-    /// Where the file of a video is. Throws: `Reason.noVideo`.
+    /// Returns the path of a video's file.
+    ///
+    /// - Throws: `Reason.noVideo`.
     package func path(of video: RunVideo, in store: Store) throws -> String {
         guard case .files(let videos) = sources[video.variantIndex].producer else {
             return video.file.map { store.absolute($0.path) } ?? ""
@@ -68,6 +70,8 @@ extension RunPlan {
 }
 
 extension RunRecord {
+    /// Reads the stored plan.
+    ///
     /// - Throws: `RunnerError.damagedPlan`.
     package func decodedPlan() throws -> RunPlan {
         do {
@@ -96,7 +100,7 @@ extension Store {
 }
 
 extension PlannedRatings {
-    /// The value of a video is the mean over its judges.
+    /// Returns a video's score in each metric, which is the mean over its raters.
     package func scores(of video: RunVideo) -> [ScoreRecord] {
         let judged = Dictionary(grouping: entries(of: video)) { CustomMetric.id($0.metric) }
         return infos.map { metric in

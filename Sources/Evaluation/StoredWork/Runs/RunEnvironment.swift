@@ -5,7 +5,7 @@ import Media
 import Planning
 import Store
 
-/// What a run needs from its environment.
+/// The decoder, clock, version and machine that a run uses. Tests can replace them.
 package struct RunEnvironment: Sendable {
     /// Opens finished videos.
     package var decoder: MediaDecoder
@@ -13,7 +13,7 @@ package struct RunEnvironment: Sendable {
     /// Seconds of a monotonic clock.
     package var uptime: @Sendable () -> Double
     package var codeVersion: String
-    /// Remembers which networks a device computes correctly.
+    /// The cache folder, which remembers the networks that a device computes correctly.
     package var cache = WeightLocator.standard.cache
 
     package init(
@@ -39,13 +39,13 @@ package struct MachineDescription: Sendable, Hashable, Codable {
     /// The GPU that networks ran on, with its driver and libraries; nil for the processor.
     package var accelerator: String?
 
-    /// What is known of the run's networks on this machine; nil without official weights.
+    /// The known-answer checks of the run's networks on this machine, or nil without official weights.
     package var weightChecks: [WeightCheck]?
 
-    /// Nil if no network has run on a device.
+    /// The comparisons with the CPU, or nil if no network has run on a device.
     package var deviceChecks: [DeviceComparison]?
 
-    /// Nil until a run is recorded, and for imported scores.
+    /// The versions of libraries. They are nil until a run is recorded, and for imported scores.
     package var libraries: LibraryVersions?
 
     private enum CodingKeys: String, CodingKey {
@@ -73,7 +73,7 @@ package struct MachineDescription: Sendable, Hashable, Codable {
                 ?? ProcessInfo.processInfo.operatingSystemVersionString)
     }
 
-    /// On Arm, Linux has no name for the CPU, only the numbers of its maker and design.
+    /// The description of an Arm CPU, for which Linux has no name but only the numbers of its maker and design.
     private static var armProcessor: String? {
         guard let maker = field("CPU implementer", separator: ":", in: "/proc/cpuinfo"),
             let part = field("CPU part", separator: ":", in: "/proc/cpuinfo")
@@ -105,7 +105,7 @@ extension RunRecord {
 }
 
 extension Store {
-    /// Does nothing for a finished run.
+    /// Changes the recorded machine of a run, unless the run is finished.
     package func changeMachine(of run: Int64, _ change: (inout MachineDescription) -> Void) throws {
         try updateMachine(run: run) { text in
             var machine = try CanonicalJSON.value(MachineDescription.self, text)

@@ -24,7 +24,7 @@ package struct OverwrittenVideos {
         try self.init(among: videos, of: resolved.plan, in: store)
     }
 
-    /// Names all of them; nil if there are none.
+    /// Returns a warning that lists the videos, or nil if there are none.
     package func warning(consequence: String) -> String? {
         guard !videos.isEmpty else { return nil }
         let names = videos.map { video in

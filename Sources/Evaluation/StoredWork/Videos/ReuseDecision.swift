@@ -8,6 +8,7 @@ import Workers
 /// Says before the first video why the stored results of custom models and metrics are reused, or are not, and which videos
 /// and scores are stored only in another precision.
 package struct ReuseDecision {
+    /// The plan of one test set.
     package struct Work {
         package var resolved: ResolvedPlan
         /// The videos that the command works on; nil for all.
@@ -19,12 +20,13 @@ package struct ReuseDecision {
         }
     }
 
+    /// The stored and missing work of one custom variant or metric.
     private struct VariantWork {
         var program: ResolvedPlan.Program
-        /// Numbers of the command's videos; 0 for a metric.
+        /// The numbers of the command's videos that are stored and missing. Both are 0 for a metric.
         var stored = 0
         var missing = 0
-        /// In the whole plan, so that all shards accept or reject `--keep-videos` alike.
+        /// Whether any video of the whole plan is missing, so that all shards accept or reject `--keep-videos` alike.
         var lacksVideos = false
 
         var code: ProgramCode { program.code }
@@ -128,7 +130,7 @@ package struct ReuseDecision {
         return contents
     }
 
-    /// One for each sample and seed of the whole plan.
+    /// Returns the state of a variant's video for each sample and seed of the whole plan.
     private static func videos(of variant: Variant, in arithmetic: String, _ work: Work, _ stores: [Store])
         throws
         -> [(isStored: Bool, isInShard: Bool)]
@@ -207,7 +209,7 @@ package struct ReuseDecision {
         return advice + ". A script can list files that never matter, such as a cache, in ignored_files"
     }
 
-    /// `net.py has changed, and cache.bin was deleted`
+    /// Returns a text such as `net.py has changed, and cache.bin was deleted`.
     private static func sentence(on decision: ProgramCode.Decision) -> String {
         let deleted = decision.editedFiles.filter { $0.isAbsent && PathKind(at: $0.fullPath) == nil }.map(
             \.path)
@@ -223,7 +225,7 @@ package struct ReuseDecision {
         return clauses.joined(separator: ", and ")
     }
 
-    /// One for each model with stored videos.
+    /// A note for each custom model that reuses stored videos.
     package var notes: [String] {
         variants.filter { $0.stored > 0 }.grouped(by: \.program.name).map { alike in
             let videos = CountText.text(alike.map(\.stored).reduce(0, +), "stored video")

@@ -5,7 +5,7 @@ import Synchronization
 /// Keeps the frames that a report shows, so that the first videos are not decoded twice.
 package final class ShownFrames: Sendable {
     private struct State {
-        /// By SHA-256 of the video, then by place.
+        /// The frames by SHA-256 of the video, then by frame number.
         var frames: [String: [Int: RGBImage]] = [:]
         var bytes = 0
     }
@@ -16,7 +16,7 @@ package final class ShownFrames: Sendable {
     package static let rowLimit = 16
     package static let categoryLimit = 3
 
-    /// Those that sheets show unless videos fail: the first of the first categories.
+    /// The samples that contact sheets show unless videos fail: the first few of each of the first categories.
     private let samples: Set<String>
 
     package init(_ sampleRecords: [SampleRecord]) {
@@ -38,13 +38,13 @@ package final class ShownFrames: Sendable {
         }
     }
 
-    /// The frames at these places; nil where one of them was not kept.
+    /// Returns the frames with these numbers, or nil if one of them was not kept.
     package func frames(_ indices: [Int], of video: String) -> [RGBImage]? {
         let kept = state.withLock { $0.frames[video] }
         let found = indices.compactMap { kept?[$0] }
         return found.count == indices.count ? found : nil
     }
 
-    /// First, one third, two thirds, last: frames 0, 5, 10 and 15 of sixteen.
+    /// Returns the numbers of the four shown frames, which are evenly spaced: 0, 5, 10 and 15 of sixteen.
     package static func indices(_ frames: Int) -> [Int] { (0..<4).map { ($0 * (frames - 1) + 1) / 3 } }
 }

@@ -7,7 +7,7 @@ import Workers
 struct StoredEvidence: VideoEvidence {
     let stores: [String]
 
-    /// The mean difference of 8-bit pixel values that is still taken for a GPU's rounding, and the encoder's answer to it.
+    /// The mean difference of 8-bit pixel values that still counts as a GPU's rounding, including its effect on the encoder.
     private static let tolerance = 2.0
     private static let mostDecodedPairs = 8
 
@@ -26,7 +26,7 @@ struct StoredEvidence: VideoEvidence {
         return nil
     }
 
-    /// With full paths.
+    /// Returns the stored videos of one version of a model, with full paths.
     private func videos(of record: ProgramRecord) throws -> [GenerationKey: VideoFile] {
         var videos: [GenerationKey: VideoFile] = [:]
         for path in stores {
@@ -40,7 +40,7 @@ struct StoredEvidence: VideoEvidence {
         return videos
     }
 
-    /// Infinite for another size or length.
+    /// Returns the mean absolute pixel difference of two videos. It is infinite if their sizes or lengths differ.
     private static func difference(_ one: String, _ other: String) throws -> Double {
         let first = try MediaDecoder().video(at: one)
         let second = try MediaDecoder().video(at: other)

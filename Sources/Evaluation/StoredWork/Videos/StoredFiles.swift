@@ -5,6 +5,7 @@ import Planning
 import Store
 import Tensor
 
+/// Checks whether the files of stored videos are still there and unchanged.
 extension Store {
     /// Whether a video's file now holds another video of this store. Merging shards did that in earlier versions.
     ///
@@ -22,7 +23,7 @@ extension Store {
 }
 
 extension WatchedFile {
-    /// A file that is gone has not changed.
+    /// Whether the file now has other contents. A deleted file has not changed.
     package func hasChanged(asSeenFrom store: Store) -> Bool {
         (try? FileHash.of(store.absolute(path))).map { $0 != sha256 } ?? false
     }
