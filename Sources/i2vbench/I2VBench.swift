@@ -4,6 +4,7 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
+/// The entry point of the `i2vbench` executable, with the list of its commands.
 @main
 struct I2VBench: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -101,7 +102,7 @@ struct I2VBench: AsyncParsableCommand {
         }
     }
 
-    /// The parser would call a misspelt command an unexpected argument.
+    /// Throws for an unknown command, with the nearest names. The parser would only call it an unexpected argument.
     private static func requireKnownCommand() throws {
         guard let word = CommandLine.arguments.dropFirst().first, !word.hasPrefix("-") else { return }
         let known = configuration.groupedSubcommands.flatMap(\.subcommands).compactMap { command in

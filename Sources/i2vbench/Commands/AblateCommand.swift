@@ -2,6 +2,7 @@ import ArgumentParser
 import Generators
 import I2VBenchKit
 
+/// `i2vbench ablate`: runs a sweep in which components of the model are switched off.
 struct AblateCommand: ShortHelpCommand {
     private static let components = AblationOptions.components.map(\.name)
 

@@ -3,6 +3,7 @@ import Downloads
 import Foundation
 import Store
 
+/// `i2vbench cache`: shows or shrinks the cache of features in a database.
 struct CacheCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "cache", abstract: "Show or prune the feature cache.",
@@ -66,7 +67,7 @@ extension CacheCommand {
         var json = false
 
         func run() throws {
-            // Opening would make a store where there is none.
+            // The read-only open fails for a missing database, which the next line would create.
             try Store(path: store, access: .readOnly).close()
             let store = try Store(path: store)
             let result = try store.prune(to: maxSize.bytes)
@@ -84,7 +85,7 @@ extension CacheCommand {
     }
 }
 
-/// A size as people write it: a number, and perhaps K, M, G or T, in powers of 1024.
+/// A size argument such as `500M`: a number with an optional K, M, G or T, in powers of 1024.
 struct ByteSize: ExpressibleByArgument, Equatable {
     var bytes: Int
 

@@ -3,6 +3,8 @@ import Foundation
 import I2VBenchKit
 import Statistics
 
+/// `i2vbench compare`: tests one experiment or variant against a baseline. `TestSetPairing` pairs their runs, and
+/// `RunComparison` does the tests.
 struct CompareCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Test whether an experiment is better or worse than a baseline.",
@@ -131,7 +133,7 @@ struct CompareCommand: ExampleCommand {
         }
     }
 
-    /// - Returns: the file to read first.
+    /// Writes the comparison to a file or folder, and returns the path of the file to read first.
     private func write(_ result: TestSetComparisons, changes: String?, to out: String) throws -> String {
         if let file = OutputFile(out) {
             let text = try file.format == .json ? result.json() : file.contents(of: result.document)
@@ -154,7 +156,8 @@ struct CompareCommand: ExampleCommand {
         return changes == nil ? "\(out)/report.md" : "\(out)/changes.md"
     }
 
-    /// A test set that cannot be compared is named. If none can, the reason of the first is thrown.
+    /// Compares each pair of runs. A test set that cannot be compared is listed as a gap. If none can, the first error is
+    /// thrown.
     ///
     /// - Parameter reports: the new run's and the baseline's, for each pair of runs.
     private func compare(_ reports: [[Report]], of pairing: TestSetPairing) throws -> TestSetComparisons {
@@ -203,13 +206,16 @@ struct CompareCommand: ExampleCommand {
         return try Report(results.content())
     }
 
-    /// The baseline's files may be replaced: a new model often writes its videos to the same folder.
+    /// Returns a warning if videos of the new run were replaced after scoring. The baseline is not checked, because a new model
+    /// often writes its videos to the same folder.
     private func replacedVideos(in run: ExperimentResults.Run) throws -> String? {
         var results = try run.report()
         if let system { results.keepVideos(of: [system]) }
         return results.replacedVideos
     }
 
+    /// Returns the ids of the metrics that `--metrics` names, or nil without that option.
+    ///
     /// - Throws: `RunnerError.unknown` for a name that is no metric of either run.
     private func checkedMetrics(in reports: [Report]) throws -> [String]? {
         let known = reports.flatMap(\.content.metrics).map(\.id).uniqued()

@@ -8,6 +8,7 @@ import KernelCases
 import Store
 import Tensor
 
+/// `i2vbench doctor`: checks the installation, and prints a `Diagnosis`.
 struct DoctorCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "doctor",
@@ -41,6 +42,7 @@ struct DoctorCommand: ExampleCommand {
     }
 }
 
+/// The findings of `doctor` about the machine, libraries, weights and database, as text or JSON.
 private struct Diagnosis {
     private let machine = MachineDescription.current()
     private let gpu = Self.gpu()
@@ -48,7 +50,7 @@ private struct Diagnosis {
     private let downloads: DownloadSettings
     /// The published files, with the paths of those that are on this machine.
     private let files: [(file: OfficialFile, path: String?)]
-    /// Of those.
+    /// The total size of the files that are on this machine.
     private let bytes: Int
     private let selfTest = SelfTest().run()
     private let libraryChecks = LibraryCheck.all

@@ -1,6 +1,7 @@
 import ArgumentParser
 import I2VBenchKit
 
+/// `i2vbench explain`: prints where one number of a report comes from, as `CellExplainer` finds it.
 struct ExplainCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain", abstract: "Trace a number in a report to its videos, weights and code.",
@@ -89,7 +90,7 @@ struct ExplainCommand: ExampleCommand {
     }
 }
 
-/// A number as commands name it: `RUN:TABLE:CELL`.
+/// The argument that names one number of a report: `RUN:TABLE:CELL`.
 struct CellReference: ExpressibleByArgument {
     static let help =
         "RUN:TABLE:CELL. RUN is FOLDER or FOLDER@N. TABLE:CELL is "
@@ -125,7 +126,7 @@ extension CellExplanation {
             case nil: ""
             }
         let settings = generator.settings.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-        /// Those without a text are left out.
+        /// Facts without a text are not printed.
         var facts: [(name: String, text: String?)] = [
             ("cell", address), ("value", "\(printed) (stored: \(value.map { "\($0)" } ?? "none"))"),
             ("rule", rule), ("events", eventsText),
@@ -167,7 +168,7 @@ extension CellExplanation {
         return (lines + ["", table(ofAllVideos: allVideos)] + frameTable).joined(separator: "\n")
     }
 
-    /// nil for a number of several videos.
+    /// The events of a single video. It is nil for a number of several videos.
     private var eventsText: String? {
         guard perFrame != nil else { return nil }
         guard let events else { return "not looked for" }
@@ -185,7 +186,7 @@ extension CellExplanation {
         return ["", table.text]
     }
 
-    /// Most videos that are listed without being asked for.
+    /// The largest number of videos that are listed without `--all-videos`.
     private static let printedVideos = 20
 
     private func table(ofAllVideos all: Bool) -> String {

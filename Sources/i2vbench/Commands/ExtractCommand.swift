@@ -5,6 +5,7 @@ import I2VBenchKit
 import Networks
 import Tensor
 
+/// `i2vbench extract`: a hidden command that runs one network on tensors from a file, to compare it with other implementations.
 struct ExtractCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "extract", abstract: "Run a network on tensors from a file.",

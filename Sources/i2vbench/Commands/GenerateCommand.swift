@@ -6,6 +6,7 @@ import I2VBenchKit
 import Media
 import Tensor
 
+/// `i2vbench generate`: makes one video with `VideoGeneration`, without a database or scores.
 struct GenerateCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "generate", abstract: "Generate a video from an image and a prompt.",

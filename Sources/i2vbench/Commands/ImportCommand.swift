@@ -5,6 +5,7 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
+/// `i2vbench import`: matches another model's videos with the samples of a test set, and saves the result for `sweep --model`.
 struct ImportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Import another model's videos for a test set.",
@@ -83,7 +84,8 @@ struct ImportCommand: ExampleCommand {
         if !outcome.isComplete { throw ExitStatus.partial.exit }
     }
 
-    /// `--match` is meant for the videos. It applies to the test set's prompts too if reading them raises a question.
+    /// Opens the test set. `--match` is meant for the videos, but also applies to the test set's prompts if they are ambiguous
+    /// without it.
     private func open(_ choice: TestSetOptions.Choice, input: InputOptions) throws -> any TestSet {
         var matching = input
         matching.match = SampleMatching.Choice(rawValue: match.rawValue)
@@ -94,7 +96,7 @@ struct ImportCommand: ExampleCommand {
         }
     }
 
-    /// A default folder is reserved for a test set of the user's own.
+    /// Returns the folder for the import. The default folder of a custom test set is created and reserved for it.
     private func resultsFolder(of testSet: TestSetOptions.Choice) throws -> String {
         guard out == nil, testSet.id == "folder" else { return out ?? "runs/\(testSet.id)" }
         return try ResultFolder(name: testSet.id, for: testSet.table ?? testSet.files).make()
@@ -103,6 +105,7 @@ struct ImportCommand: ExampleCommand {
 
 extension VideoMatch.Rule: ExpressibleByArgument {}
 
+/// `i2vbench import-scores`: stores a table of scores as a run, with `ScoreImport`.
 struct ImportScoresCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "import-scores", abstract: "Import scores from other tools or from human raters.",

@@ -8,12 +8,13 @@ import Networks
 import Planning
 import Reports
 
+/// `i2vbench list`: prints the built-in networks, metrics, models, adapters or test sets.
 struct ListCommand: ExampleCommand {
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case networks, metrics, models, adapters
         case testSets = "test-sets"
 
-        /// The manual of version 0.8.0 has other words for two of these.
+        /// Also accepts `generators` and `suites`, which the manual of version 0.8.0 uses.
         init?(argument: String) {
             self.init(rawValue: ["generators": "models", "suites": "test-sets"][argument] ?? argument)
         }
@@ -60,7 +61,7 @@ struct ListCommand: ExampleCommand {
 }
 
 extension Listed {
-    /// A program that comes with this one and speaks for another model or judge.
+    /// Describes an adapter, which is a built-in script that runs another project's model or metric.
     fileprivate init(adapter name: String) {
         let path = "\(WorkerProgram.adapters)/\(name).py"
         let text = (try? String(contentsOfFile: path, encoding: .utf8)) ?? ""
@@ -114,7 +115,7 @@ extension Listed {
         var sizes: [String]
     }
 
-    /// It has ConsistI2V's code and options, with weights of its own.
+    /// The entry of the small model, which has ConsistI2V's code and options with weights of its own.
     fileprivate static var smallModel: Listed {
         let about = ModelText(
             id: ChosenGenerator.smallModel, title: "small model",

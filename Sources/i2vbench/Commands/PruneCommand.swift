@@ -4,6 +4,7 @@ import Files
 import Foundation
 import I2VBenchKit
 
+/// `i2vbench prune`: lists or deletes the `UnusedFiles` of a results folder.
 struct PruneCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "prune", abstract: "List or delete generated videos and shards that are no longer used.",
@@ -33,7 +34,7 @@ struct PruneCommand: ExampleCommand {
     @Flag(help: "Print the result as JSON, with every file.")
     var json = false
 
-    /// A folder may hold its database under another name, as the demo's does.
+    /// The path of the database. A folder may hold it under another name, as the demo's does.
     private var storePath: String {
         guard PathKind(at: folder) != .file else { return folder }
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []

@@ -4,6 +4,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
+/// `i2vbench report`: writes reports, tables or figures from stored results. `ReportExport` does the work.
 struct ReportCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "report", abstract: "Save a report as one page, print a table, or combine experiments.",

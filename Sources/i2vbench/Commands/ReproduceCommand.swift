@@ -5,6 +5,7 @@ import I2VBenchKit
 import Samples
 import Store
 
+/// `i2vbench reproduce`: prints the command that repeats an experiment or one number, or runs it and compares the results.
 struct ReproduceCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "reproduce",
@@ -79,7 +80,8 @@ struct ReproduceCommand: ExampleCommand {
         if !check.isIdentical { throw ExitStatus.failure.exit }
     }
 
-    /// Selects a cell of ours, or a group such as `vbench`. A paper's number cannot be made again.
+    /// Restricts the reproduction to the metrics of a cell, or of a group such as `vbench`. A number from a paper cannot be
+    /// reproduced.
     private static func select(_ cell: CellReference, in reproduction: inout Reproduction) throws {
         var selection = (row: "", metrics: [String]())
         for answer in try CellExplainer(store: reproduction.store, run: reproduction.run).explainAll(
@@ -146,8 +148,8 @@ private struct Job {
         folder = try Self.unusedFolder(like: wanted.path)
     }
 
-    /// The folder, or `FOLDER-2` and so on if it has results, which would be reused instead of computed. An interrupted
-    /// reproduction goes on.
+    /// Returns the folder, or `FOLDER-2` and so on if it has results, which would be reused instead of computed. The folder of
+    /// an interrupted reproduction is used again.
     private static func unusedFolder(like wanted: String) throws -> String {
         var number = 1
         while true {

@@ -3,6 +3,9 @@ import Foundation
 import I2VBenchKit
 import Store
 
+/// `i2vbench runs`: prints a table with a row for each run, and then lists the experiments with what changed between them.
+///
+/// A run is the part of an experiment for one test set. A step of `ExperimentHistory` is one experiment.
 struct RunsCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "runs", abstract: "List experiments, and what changed between them.",
@@ -60,6 +63,8 @@ struct RunsCommand: ExampleCommand {
                 : table.text(repeatingLeading: 2) + list.withoutControlCharacters.withWrappedLines)
     }
 
+    /// One run, as a JSON record and as a row of the table. Its `state` says whether its work has finished. Its `status` says
+    /// how it counts in the folder's last experiment, such as current or outdated, and is nil if it is not part of that.
     private struct Entry {
         let record: JSONObject
         let row: [String]
@@ -110,6 +115,7 @@ struct RunsCommand: ExampleCommand {
         }
     }
 
+    /// Returns the entry of one experiment in the list below the table.
     private static func text(of step: ExperimentHistory.Step, in folder: String) -> String {
         let isLast = step.results.isLastExperiment
         let testSets = step.results.testSets.map { testSet in

@@ -2,6 +2,7 @@ import ArgumentParser
 import I2VBenchKit
 import Tensor
 
+/// `i2vbench score`: scores finished videos. `ScoreOptions` builds and runs the evaluation.
 struct ScoreCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "score", abstract: "Score finished videos of any model, sweep or ablation.",

@@ -4,6 +4,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
+/// `i2vbench show`: prints the stored results of an experiment as text, JSON or CSV.
 struct ShowCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "show", abstract: "Print the results of an experiment.",
@@ -95,7 +96,8 @@ struct ShowCommand: ExampleCommand {
         }
     }
 
-    /// Programs rely on the keys of a single run. So a sweep has those of its last requested test set, and all under `suites`.
+    /// Prints the results as JSON. Scripts rely on the keys of a single run, so a sweep has those of its last requested test
+    /// set, and all test sets under `suites`.
     private func printJSON(of results: ExperimentResults) throws {
         let reports = try results.runs.map { try $0.report().report() }
         guard summary || results.testSets.count > 1 else {

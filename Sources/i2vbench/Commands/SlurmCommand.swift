@@ -6,6 +6,7 @@ import I2VBenchKit
 import Store
 import Tensor
 
+/// `i2vbench slurm`: submits a sweep as Slurm jobs, or shows their progress.
 struct SlurmCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "slurm", abstract: "Submit a plan to Slurm, or show its progress.",
@@ -189,7 +190,7 @@ extension SlurmCommand {
         @OptionGroup var options: SweepOptions
         @OptionGroup(title: "Messages") var messages: OutputOptions
 
-        /// For the job script, which names a task's backup in place of the plan.
+        /// Prints the number of results in a task's backup. The job script uses it, and names the backup in place of the plan.
         @Flag(help: .private)
         var savedResults = false
 

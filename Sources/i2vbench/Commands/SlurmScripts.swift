@@ -144,7 +144,7 @@ struct SlurmScripts {
             """
     }
 
-    /// What starts the program.
+    /// Returns the shell words that start i2vbench, in its container if there is one.
     ///
     /// - Parameter path: one more folder for the container, in the shell's words.
     private func command(binding path: String? = nil) -> String {
@@ -161,7 +161,7 @@ struct SlurmScripts {
             + [ShellText.quoted(image)]).joined(separator: " ")
     }
 
-    /// Both jobs have to read the same plan and change it in the same way.
+    /// The arguments that make both jobs read the same copy of the plan and change it in the same way.
     private var overrides: String {
         let copy = ["--plan-copy", SlurmCluster.copy(ofPlan: planText, in: folder)]
         let words = copy + (submit.options.testSetOptions.versionOptions + submit.options.overriding).words
@@ -178,7 +178,7 @@ struct SlurmScripts {
         options.map { "#SBATCH \($0)" }.joined(separator: "\n")
     }
 
-    /// What both jobs ask for. Merging reads the features of all shards, so it needs a task's memory too.
+    /// Returns the options of both jobs. Merging reads the features of all shards, so it needs a task's memory too.
     private func commonOptions(suffix: String, log: String) -> [String] {
         let logFile = folder.jobs.replacing("%", with: "%%") + "/\(log).log"
         return SbatchLine.options([
@@ -190,7 +190,7 @@ struct SlurmScripts {
         ]) + ["--requeue"]
     }
 
-    /// The signal warns a task two minutes before its time limit.
+    /// The options of the job array. Its signal warns a task two minutes before its time limit.
     private var arrayOptions: [String] {
         let arrayOptions = SbatchLine.options([
             "array": "1-\(submit.array)", "signal": "B:USR1@120", "partition": submit.partition,
@@ -232,7 +232,7 @@ private enum SbatchLine {
         line.prefixMatch(of: #/-G|--gpu|--gres[= ].*gpu|--[a-z]+-per-gpu/#) != nil
     }
 
-    /// The same options as arguments of the command.
+    /// Splits a line into arguments for the `sbatch` command.
     static func words(_ line: String) -> [String] {
         var words = [""]
         var openQuote: Character?

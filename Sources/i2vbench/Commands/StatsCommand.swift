@@ -8,6 +8,7 @@ import I2VBenchKit
 import Store
 import Tensor
 
+/// `i2vbench stats`: saves or shows the mean and covariance of reference videos, for FVD and FID.
 struct StatsCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "stats", abstract: "Build or show reference statistics for FVD and FID.",

@@ -5,6 +5,7 @@ import Server
 import Store
 import Studies
 
+/// `i2vbench study`: creates a blind user study, serves or exports it, and reports the answers.
 struct StudyCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "study", abstract: "Run a human evaluation (blind user study) in a browser.",
@@ -30,7 +31,7 @@ struct StudyCommand: ExampleCommand {
         i2vbench study report runs/two
         """
 
-    /// A study as commands name it: its own folder, or that of the run it was made from.
+    /// The argument that names a study: its own folder, or that of the run it was made from.
     struct Folder: ParsableArguments {
         @Argument(help: .value("study", "Folder of the study, or of the results that it was made from."))
         var study: String
@@ -253,6 +254,7 @@ extension StudyCommand {
 
 extension BlindStudy.Form: ExpressibleByArgument {}
 
+/// The options of the commands that start a web server: `view` and `study serve`.
 struct ServerOptions: ParsableArguments {
     @Option(help: "IP address to listen on; 0.0.0.0 allows connections from other machines.")
     var listen = "127.0.0.1"
@@ -273,5 +275,5 @@ struct ServerOptions: ParsableArguments {
     }
 }
 
-/// Prints a line that others read while the process goes on.
+/// Prints a line without buffering, so that other programs can read it while the process goes on.
 func printNow(_ line: String) { FileHandle.standardOutput.write(Data((line + "\n").utf8)) }

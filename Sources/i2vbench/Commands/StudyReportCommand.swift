@@ -5,6 +5,7 @@ import Store
 import Studies
 
 extension StudyCommand {
+    /// `i2vbench study report`: evaluates the raters' answers and adds them to the report.
     struct Results: ExampleCommand {
         static let configuration = CommandConfiguration(
             commandName: "report", abstract: "Evaluate the answers and add them to the experiment's report.",

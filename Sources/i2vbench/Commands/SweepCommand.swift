@@ -1,6 +1,7 @@
 import ArgumentParser
 import I2VBenchKit
 
+/// `i2vbench sweep`: generates and scores videos. `SweepArguments` has its options and runs it.
 struct SweepCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "sweep",
@@ -57,6 +58,7 @@ struct SweepCommand: ShortHelpCommand {
     func run() throws { try sweep.run(sweep.options.source) }
 }
 
+/// `i2vbench merge`: joins the shards of a sweep and writes its reports.
 struct MergeCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "merge", abstract: "Merge the shards of a plan and write its reports.",

@@ -2,6 +2,7 @@ import ArgumentParser
 import I2VBenchKit
 import Server
 
+/// `i2vbench view`: serves `LiveView`, the web pages that show running experiments.
 struct ViewCommand: ExampleCommand, AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "view", abstract: "Watch running experiments in a browser.",

@@ -5,7 +5,7 @@ import Harness
 
 /// Chooses the variants of an ablation.
 struct AblationOptions: ParsableArguments {
-    /// Those of the bundled model.
+    /// The components of the built-in model.
     static let components = ConsistI2VGenerator.descriptor.components
 
     private static var rowsHelp: String {
@@ -24,7 +24,7 @@ struct AblationOptions: ParsableArguments {
         help: "Run all combinations of the components, and report main effects and interactions.")
     var factorial = false
 
-    /// nil if neither option was given.
+    /// The chosen rows, or nil if neither option was given.
     var chosen: String? { factorial ? "factorial" : rows }
 
     func validate() throws {

@@ -4,8 +4,8 @@ import I2VBenchKit
 
 /// Options that are declared in a list: those of the bundled generators, and the `PlanOption`s.
 ///
-/// The parser finds options by reflection; this type reflects as if it had one property for every option, so a new
-/// entry of the list is parsed, described and completed without a word here.
+/// The parser finds options by reflection. This type reflects as if it had one property for every option, so a new entry of the
+/// list is parsed, described and completed without a change here.
 struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomReflectable {
     private let fields: [Field]
 
@@ -31,7 +31,7 @@ struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomRef
     /// Whether an option was given with nothing but commas.
     var hasEmptyList: Bool { fields.contains(where: \.isEmptyList) }
 
-    /// What is wrong with the first value that a `PlanOption` cannot have.
+    /// The problem with the first invalid value of a `PlanOption`, or nil if all are valid.
     var problem: String? {
         let given = given
         for option in Selection.options.compactMap(\.shared) {
@@ -47,17 +47,18 @@ struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomRef
     }
 }
 
+/// An option of a generator or a `PlanOption`, in the form that `DeclaredOptions` passes to the parser.
 struct OptionDeclaration {
     var option: GeneratorOption
     var help: ArgumentHelp
-    /// nil for an option of generators.
+    /// The `PlanOption`, or nil for an option of generators.
     var shared: PlanOption?
 
     fileprivate var list: PlanOption.ListForm? {
         if case .list(let form) = shared?.kind { form } else { nil }
     }
 
-    /// nil unless it takes several arguments.
+    /// How the parser reads several arguments, or nil if the option takes only one.
     fileprivate var repetition: ArrayParsingStrategy? {
         switch list {
         case .words: .upToNextOption
@@ -94,9 +95,10 @@ extension OptionDeclaration {
     }
 }
 
+/// The list of options that one `DeclaredOptions` type parses.
 protocol OptionSelection {
     static var options: [OptionDeclaration] { get }
-    /// False where a bad value counts as a problem of the plan, which has another exit code.
+    /// Whether the parser rejects bad values. If not, they count as problems of the plan, which have another exit code.
     static var isCheckedByParser: Bool { get }
 }
 
@@ -113,7 +115,7 @@ enum EveryOption: OptionSelection {
     }
 }
 
-/// In a plan, `--fps` is a `PlanOption`, because it also holds for folders.
+/// The options of generators without `--fps`. In a plan that is a `PlanOption`, because it also applies to folders.
 enum OptionsBesideRate: OptionSelection {
     static var options: [OptionDeclaration] { EveryOption.options.filter { $0.option.name != "fps" } }
 }

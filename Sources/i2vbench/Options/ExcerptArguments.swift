@@ -109,6 +109,8 @@ struct ExcerptArguments: ParsableArguments {
 
     var isSingle: Bool { table != nil || figure != nil }
 
+    /// Rejects options that do not go together.
+    ///
     /// - Parameter isPaper: whether all tables of `--paper` are written.
     func validate(isPaper: Bool) throws {
         try require(table == nil || figure == nil, "Choose either --table or --figure.")
@@ -138,6 +140,8 @@ struct ExcerptArguments: ParsableArguments {
             "\(unused.key) applies to one table or figure. Add --table NAME or --figure NAME.")
     }
 
+    /// Returns the request for these options.
+    ///
     /// - Parameter formats: empty for the default.
     func request(formats: [String], bold: Report.Bold) throws -> ExcerptRequest {
         var request = ExcerptRequest(figure == nil ? .table : .figure, figure ?? table ?? "main", name: name)

@@ -2,7 +2,7 @@ import ArgumentParser
 import Generators
 import I2VBenchKit
 
-/// What all commands that generate the videos of test sets take, with or without a plan.
+/// The options of all commands that generate the videos of test sets.
 struct ModelOptions: ParsableArguments {
     @Option(
         name: .customLong("generator-option"),
@@ -30,7 +30,7 @@ extension NameSpecification {
     static var model: NameSpecification { [.customLong("model"), .customLong("generator")] }
 }
 
-/// How much of a generation goes through the U-Net at once.
+/// The option `--batch`, which sets the batch size of the U-Net.
 struct BatchOptions: ParsableArguments {
     @Option(
         help: .value(

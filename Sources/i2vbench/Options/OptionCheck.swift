@@ -5,7 +5,8 @@ import I2VBenchKit
 import Metrics
 import Tensor
 
-/// Looks at the options of a command line for what the parser does not know.
+/// Checks a command line for mistakes that the parser misses or explains badly, such as numbers out of range and other tools'
+/// names for options.
 struct OptionCheck {
     private struct Given {
         var option: String
@@ -13,7 +14,8 @@ struct OptionCheck {
         var wordAfterValue: String?
     }
 
-    /// Options that people try, by an example of the one that they want. The parser would suggest another by its spelling.
+    /// Maps an example of a real option to the wrong names that people try for it. The parser would suggest another one by
+    /// spelling.
     private static let guesses: KeyValuePairs<String, [String]> = [
         "--rows full,frameinit": ["--only", "--toggle", "--component", "--components", "--without"],
         "--rows paper": ["--ablate", "--ablation", "--ablations"],
@@ -36,7 +38,7 @@ struct OptionCheck {
         }
     }
 
-    /// Throws: `UsageError` for the first number that is out of its range.
+    /// Throws `UsageError` for the first number that is out of its range.
     func requireRanges() throws {
         for given in options {
             let problem = given.value.flatMap {
@@ -74,7 +76,8 @@ struct OptionCheck {
         return others + rest
     }
 
-    /// For a rejected command line with `--metrics fvd fid`.
+    /// Throws a better error if the parser has rejected a command line because of metrics without commas, as in `--metrics fvd
+    /// fid`.
     func requireCommas() throws {
         guard let word = options.last(where: { $0.option == "--metrics" })?.wordAfterValue,
             !word.hasPrefix("-"),
@@ -87,7 +90,7 @@ struct OptionCheck {
         "unexpected argument “\(metric)”; separate metrics with commas, as in --metrics fvd,fid"
     }
 
-    /// For a command line that the parser has rejected.
+    /// Suggests the right option after the parser has rejected a command line.
     ///
     /// - Throws: `UsageError` if it has an option under the name that another program uses.
     func requireOwnNames() throws {

@@ -17,7 +17,7 @@ extension PlanGroup {
     }
 }
 
-/// The parser creates its arguments from their types alone, so each group needs one.
+/// One type for each `PlanOption.Group`, because the parser creates its arguments from their types alone.
 enum Groups {
     enum Common: PlanGroup { static let group = PlanOption.Group.common }
     enum Generating: PlanGroup {
@@ -41,7 +41,7 @@ enum Groups {
 }
 
 extension DeclaredOptions<Groups.Margin> {
-    /// Only the options that were given have values.
+    /// The report settings of these options. Only those that were given have values.
     var settings: ReportSettings { given.configuration.reportSettings }
 }
 

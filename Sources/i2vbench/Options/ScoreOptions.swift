@@ -7,7 +7,7 @@ import I2VBenchKit
 import Store
 import Tensor
 
-/// What to do with files that the program has crashed on.
+/// The option `--retry-crashed`.
 struct CrashOption: ParsableArguments {
     @Flag(help: "Retry files that crashed i2vbench in an earlier command.")
     var retryCrashed = false
@@ -29,7 +29,7 @@ struct ReportOption: ParsableArguments {
     var noReport = false
 }
 
-/// Test sets of the user's own.
+/// The options that add custom test sets and select earlier versions of test sets.
 struct TestSetOptions: ParsableArguments {
     @Option(
         help: .value(
@@ -53,7 +53,8 @@ struct TestSetOptions: ParsableArguments {
         Self.fullPaths(Self.always + suites).uniqued()
     }
 
-    /// For a command that is recorded. It names the folders of the environment, so that it can be repeated without that.
+    /// The options for a recorded command. They include the folders of `I2VBENCH_SUITES`, so that it can be repeated without
+    /// that variable.
     var recorded: [RecordedCommand.Option] {
         .init("--suites", each: Self.fullPaths(Self.always) + suites) + versionOptions
     }
@@ -66,7 +67,9 @@ struct TestSetOptions: ParsableArguments {
         paths.map { URL(fileURLWithPath: $0).standardizedFileURL.path }
     }
 
-    /// Throws: `TestSetError` saying which folder or definition is wrong.
+    /// Returns the built-in and custom test sets.
+    ///
+    /// - Throws: `TestSetError` saying which folder or definition is wrong.
     func registry() throws -> TestSetRegistry {
         var registry = try TestSetRegistry(own: folders)
         for name in versions {
@@ -80,7 +83,7 @@ struct TestSetOptions: ParsableArguments {
     }
 }
 
-/// How many videos are scored at once.
+/// The value of `--jobs`: the number of videos that are scored in parallel.
 enum JobCount: ExpressibleByArgument {
     case auto
     case fixed(Int)
@@ -96,7 +99,7 @@ enum JobCount: ExpressibleByArgument {
     var number: Int? { if case .fixed(let number) = self { number } else { nil } }
 }
 
-/// How the work is done; the same for `score`, `ablate` and `sweep`.
+/// The options of `score`, `ablate` and `sweep` that say how the work is done.
 struct WorkOptions: ParsableArguments {
     @Flag(help: "Print the planned work, downloads, estimated cost and warnings, then exit.")
     var dryRun = false
@@ -113,15 +116,15 @@ struct WorkOptions: ParsableArguments {
     @Flag(help: "Take no finished work from other results folders.")
     var recompute = false
 
-    /// For `reproduce`: compares the inputs with those of this run, then exits.
+    /// Makes the command compare its inputs with those of this run, and exit. `reproduce` uses it.
     @Option(help: .private)
     var checkInputs: RunReference?
 
-    /// For `reproduce`: the original's database, whose names for the code of custom models and metrics apply.
+    /// The database of the experiment that `reproduce` repeats. It identifies the code of custom models and metrics.
     @Option(help: .private)
     var originalStore: String?
 
-    /// For `reproduce`: the run in that database whose samples a limit selects.
+    /// The run in that database whose samples a limit selects.
     @Option(help: .private)
     var originalRun: Int64?
 
@@ -185,7 +188,7 @@ struct JobsOption: ParsableArguments {
     var jobs = JobCount.auto
 }
 
-/// What every command that evaluates takes, with or without a plan.
+/// The options that every evaluating command takes, with or without a plan.
 struct CommonOptions: ParsableArguments {
     @OptionGroup var shared: PlanArguments<Groups.Common>
     @OptionGroup(title: "Reference videos") var references: PlanArguments<Groups.References>
@@ -236,6 +239,8 @@ struct ScoreOptions: ParsableArguments {
 
     var testSetOptions: TestSetOptions { common.testSetOptions }
 
+    /// Returns the configuration that scores these videos.
+    ///
     /// - Parameter further: the values of the options that the command declares itself.
     func configuration(scoring videos: [String], _ further: PlanValues, _ computing: SharedComputeOptions)
         -> RunConfiguration
@@ -329,7 +334,7 @@ extension OutputOptions {
 }
 
 extension RunOutcome.Work {
-    /// What a process read and computed; nothing where everything was there already.
+    /// A line that counts what the process has generated, decoded and scored.
     var text: String {
         let forwards = forwards.sorted { $0.key < $1.key }.map { "\($0.key) \($0.value)" }
         return

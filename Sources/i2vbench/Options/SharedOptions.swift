@@ -4,7 +4,7 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
-/// How computations run; the same on every command that runs a network.
+/// The options for device, threads and precision of every command that runs a network.
 typealias ComputeOptions = ComputeOptionsFor<Device>
 /// The same for commands that can divide their videos among several devices.
 typealias SharedComputeOptions = ComputeOptionsFor<DeviceList>
@@ -45,13 +45,13 @@ struct ThreadOption: ParsableArguments {
     var count: Int { threads ?? ProcessInfo.processInfo.activeProcessorCount }
 }
 
-/// Throws: `ValidationError` with the problem unless something holds.
+/// Throws `ValidationError` with the message `problem` unless the condition holds.
 func require(_ holds: Bool, _ problem: @autoclosure () -> String) throws {
     if !holds { throw ValidationError(problem()) }
 }
 
 extension ArgumentHelp {
-    /// For an option whose value is not called after it: `--out <folder>`.
+    /// Returns help with a name for the option's value, as in `--out <folder>`.
     static func value(_ name: String, _ text: String) -> ArgumentHelp { ArgumentHelp(text, valueName: name) }
 }
 
@@ -74,7 +74,7 @@ extension DeviceList: DeviceArgument {
     package var defaultValueDescription: String { name }
 }
 
-/// What a command prints; results go to standard output, everything else to standard error.
+/// The options that choose what a command prints. Results go to standard output, and everything else to standard error.
 struct OutputOptions: ParsableArguments {
     @Flag(name: .shortAndLong, help: "Print no progress. The result, its notes and errors are still printed.")
     var quiet = false
@@ -108,7 +108,7 @@ struct OutputOptions: ParsableArguments {
     }
 }
 
-/// What a list shows of one thing.
+/// One entry of a printed list, as JSON and as a row of a table.
 struct Listed {
     let json: JSONObject
     let cells: [String]
@@ -126,6 +126,7 @@ extension OutputOptions {
     }
 }
 
+/// The exit codes of `i2vbench`.
 enum ExitStatus: Int32, Sendable {
     /// Everything asked for was done.
     case success = 0
@@ -174,7 +175,8 @@ func printToStandardError(_ line: String) {
 func printToStandardError(_ note: Note) { printToStandardError(note.line) }
 
 extension String {
-    /// For a terminal, which would act on an escape sequence in a user's file name or prompt. Line breaks and tabs stay.
+    /// The text with control characters replaced, because a terminal would act on an escape sequence in a user's file name or
+    /// prompt. Line breaks and tabs stay.
     var withoutControlCharacters: String {
         func isControl(_ scalar: Unicode.Scalar) -> Bool {
             scalar.value < 0x20 && scalar != "\n" && scalar != "\t" || (0x7F...0x9F).contains(scalar.value)
@@ -196,14 +198,16 @@ func printError(_ text: String) {
 enum MessageRecord {
     static let isWanted = ProcessInfo.processInfo.environment["I2VBENCH_MESSAGES"] == "json"
 
-    /// JSON behind a record separator, which tells it from notes and from what libraries print; nil where text is wanted.
+    /// Returns the fields as JSON after a record separator, which distinguishes the line from other output. Returns nil if text
+    /// is wanted.
     static func line(_ fields: JSONObject) -> String? {
         isWanted ? try? "\u{1E}" + CanonicalJSON.text(fields) : nil
     }
 }
 
+/// Checks that the process may open enough files.
 enum OpenFiles {
-    /// A run has about a dozen open; with fewer, system libraries end the process without a word.
+    /// A run has about a dozen files open. With a lower limit than this, system libraries end the process without a message.
     private static let fewest = 32
 
     static func check() throws {

@@ -1,12 +1,13 @@
 import Benchmarks
 import Files
 
+/// Finds and opens the test set that a name on the command line stands for.
 extension TestSetOptions {
     /// A test set's id, and the user's files that it is made of.
     struct Choice {
         var id: String
         var files: String?
-        /// Selects the samples among the files of a folder.
+        /// The table that selects the samples among the files of a folder.
         var table: String?
     }
 

@@ -4,7 +4,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
-// One table or figure.
+// Prints or writes the one table or figure that `--table` or `--figure` names.
 extension ReportExport {
     private func files() throws -> [ExcerptFiles] {
         for name in results.flatMap(\.missingTestSets) {
@@ -32,7 +32,8 @@ extension ReportExport {
         return try ExcerptMaker(testSetEntries).files(of: TableExcerpt(table), for: request)
     }
 
-    /// Experiments on different test sets. Those with the same name, such as two folders of videos, go by their results folders.
+    /// Groups runs by test set. Runs that share its name but cannot be joined, such as two folders of videos, are named after
+    /// their results folders.
     private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
         try runs.grouped(by: \.report.testSetName).flatMap { alike -> [ExcerptMaker.TestSet] in
             if let joined = try JoinedReport(alike, withPublished: options.withPublished) {

@@ -4,7 +4,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
-// A whole report as one file.
+// Writes a whole report as one file, such as `results.md`.
 extension ReportExport {
     func write(to file: OutputFile) throws {
         let target = ReportFile(file, givenAs: out ?? "", by: "i2vbench report")

@@ -4,7 +4,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
-// Whole reports and bundles.
+// Writes whole reports and bundles into a folder.
 extension ReportExport {
     func writeFolder(formats: Set<ReportFormat>) throws {
         var bundle: BundleWriter?
@@ -59,7 +59,7 @@ extension ReportExport {
         return writer
     }
 
-    /// What `show --summary` adds to `report.json`. The Python package loads a bundle from the two.
+    /// Returns the JSON that `show --summary` adds to `report.json`. The Python package loads a bundle from these two.
     private static func summary(of report: Report, runs: [StoredRun]) throws -> String {
         var summary = report.summary(folder: nil)
         summary["state"] = (runs.map(\.record.state).first { $0 != .finished } ?? .finished).rawValue

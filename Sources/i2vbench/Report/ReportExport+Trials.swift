@@ -2,7 +2,7 @@ import Foundation
 import I2VBenchKit
 import Store
 
-// A quick trial must not replace the exported results of a whole sweep.
+// Keeps a trial, which is an experiment with only some of the samples, from replacing the exported results of a whole sweep.
 extension ReportExport {
     private struct Trial {
         var folder: String
@@ -35,7 +35,7 @@ extension ReportExport {
         for target in targets { try target.markAsTrial() }
     }
 
-    /// Whoever names an experiment or a run by its number means that one.
+    /// Returns the trial among the results, unless the user has asked for it by its number.
     private func unnamedTrial() throws -> Trial? {
         for (reference, results) in zip(options.runs.flatMap(\.experiments), results) {
             guard reference.experiment == nil, reference.number == nil,

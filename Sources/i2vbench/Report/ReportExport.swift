@@ -9,15 +9,16 @@ struct ReportExport {
     let results: [ExperimentResults]
     let request: ExcerptRequest
     let options: ReportCommand
-    /// A bundle without `--out` gets its reports again.
+    /// The path of `--out`. Without that option, a bundle gets its own folder here, so that its reports are written again.
     let out: String?
     /// Whether the folder is, or becomes, a bundle.
     let isBundle: Bool
-    /// nil for what stays on this machine: the reports of a results folder, and the list of files in a terminal.
+    /// Shortens the paths in output that is meant for others. It is nil for the reports of a results folder, and for a list in
+    /// a terminal.
     let shortPaths: ShortPaths?
 
     var found: [ExperimentResults.Run] { results.flatMap(\.runs) }
-    /// nil if there are several experiments.
+    /// The results if there is only one experiment, and otherwise nil.
     var only: ExperimentResults? { results.count == 1 ? results[0] : nil }
 
     init(_ results: [ExperimentResults], request: ExcerptRequest, by options: ReportCommand) throws {
@@ -115,7 +116,7 @@ struct ReportExport {
         return areCustom && Set(runs.map(\.name)).count > 1 && Set(testSets.map(\.hash)).count > 1
     }
 
-    /// - Parameter runs: of one test set.
+    /// Joins the runs of one test set into one report.
     func joined(_ runs: [ExperimentResults.Run]) throws -> JoinedReport {
         var stored = try runs.map(read)
         // One experiment knows how many test sets share its error rate, also if a bundle has only one of them.

@@ -73,7 +73,7 @@ struct ReportFile {
 }
 
 extension OutputFile {
-    /// For a document that has only text and tables.
+    /// Returns the error for a file ending that cannot hold a document of text and tables.
     func wrongEnding(for subject: String) -> RunnerError {
         .option(
             "--out", expected: "a format that can hold \(subject)", found: format.ending,

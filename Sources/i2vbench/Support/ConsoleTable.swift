@@ -7,7 +7,7 @@ struct ConsoleTable {
     /// Tables of results and the text around them are kept within this many terminal columns.
     static let lineWidth = min(100, columns(ofTerminal: STDOUT_FILENO) ?? .max)
 
-    /// nil for a file or a pipe.
+    /// Returns the width of a terminal, or nil for a file or a pipe.
     fileprivate static func columns(ofTerminal descriptor: Int32) -> Int? {
         var size = winsize()
         guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return nil }
@@ -134,8 +134,8 @@ extension String {
         }
     }
 
-    /// A terminal would break long lines within words. Logs keep each message on one line, and so do indented lines, which are
-    /// commands to copy or parts of lists.
+    /// Breaks long lines at spaces if the descriptor is a terminal, which would break them within words. Indented lines stay
+    /// whole, because they are commands to copy or parts of lists.
     func fitted(to descriptor: Int32) -> String {
         guard let width = ConsoleTable.columns(ofTerminal: descriptor) else { return self }
         let lines = components(separatedBy: "\n").map { line in

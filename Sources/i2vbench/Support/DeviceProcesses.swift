@@ -10,7 +10,8 @@ import Tensor
 struct DeviceProcesses: ShardProcesses {
     let devices: [Device]
 
-    /// Tells a process its work and its device, as `PLAN i/n cuda:1`. It is no option, so that all processes record the same command line.
+    /// The environment variable that tells a worker its work and device, as `PLAN i/n cuda:1`. It is not an option, so that all
+    /// processes record the same command line.
     fileprivate static let variable = "I2VBENCH_DEVICE_SHARD"
     /// Seconds between two looks at the progress.
     private static let pollSeconds = 2.0
@@ -78,7 +79,7 @@ struct DeviceProcesses: ShardProcesses {
     }
 }
 
-/// What this process does of a command, and on which device.
+/// The role and device of this process in a command that may use several devices.
 struct DeviceRole {
     let role: ProcessRole
     let device: Device
@@ -119,7 +120,7 @@ struct DeviceRole {
         var device: Device
     }
 
-    /// What the coordinator asks of this process; nil for any other process.
+    /// Returns the work that the coordinator has given this process, or nil if it is no worker.
     private static func assignment() throws -> Assignment? {
         let parts = ProcessInfo.processInfo.environment[DeviceProcesses.variable]?.split(separator: " ") ?? []
         guard parts.count == 3, let plan = Int(parts[0]) else { return nil }

@@ -3,11 +3,11 @@ import Downloads
 import Foundation
 import I2VBenchKit
 
-/// What `--dry-run` prints: the work of every plan, what would be skipped or fail, and for several plans their sum.
+/// The output of `--dry-run`: the work of every test set, what would be skipped or fail, and the total for several test sets.
 struct DryRun {
     private let previews: [DryRunSummary]
     private let downloads: NeededWeights
-    /// What does not fit into memory or on a disk.
+    /// The warnings about work that does not fit into memory or on a disk.
     private let shortages: [String]
 
     init(_ driver: EvaluationDriver) throws {

@@ -7,12 +7,14 @@ import Generators
 import I2VBenchKit
 import Statistics
 
+/// Describes the plan and estimate of one test set: as the table of `--dry-run`, and as the headline and notes before a real
+/// run.
 struct DryRunText {
     let plan: RunPlan
     let estimate: PlanEstimate
     /// Whether the estimate counts networks that are yet to be downloaded.
     var awaitsDownload = false
-    /// What a dry run knows beside the plan and its estimate.
+    /// The further findings of a dry run. It is nil before a real run.
     private var preview: DryRunSummary?
     /// Whether it is one of several test sets.
     private var isNamed = false
@@ -33,7 +35,7 @@ struct DryRunText {
 
     private var planNotes: [String] { preview?.notes ?? plan.noteTexts(at: .note) }
 
-    /// Several texts stand below each other; a name without any is left out.
+    /// One entry of the table. Each text gets a line, and an entry without texts is not printed.
     struct Fact {
         let name: String
         let texts: [String]
@@ -155,7 +157,7 @@ struct DryRunText {
             + (all.count > shown.count ? " and \(all.count - shown.count) more" : "")
     }
 
-    /// The count comes first, because `seeds: 3` is easily taken for three seeds.
+    /// A text such as `1 seed (3)`. The count comes first, because `seeds: 3` is easily taken for three seeds.
     private var plannedSeeds: String {
         "\(CountText.text(plan.seeds.count, "seed")) (\(SeedList.describe(plan.seeds)))"
     }
@@ -168,7 +170,7 @@ struct DryRunText {
         return (fewest == most ? "\(most)" : "\(fewest) to \(most)") + " for each sample"
     }
 
-    /// nil if everything is computed in fp32.
+    /// Returns the precision of videos and metrics, or nil if everything is computed in fp32.
     private func precision(isGenerating: Bool) -> String? {
         let generating = isGenerating ? plan.arithmetic : "fp32"
         guard generating != "fp32" || plan.scoringArithmeticText != "fp32" else { return nil }
@@ -185,7 +187,8 @@ struct DryRunText {
             "\(title) (\(usual)\(sizes.count > 1 ? " and \(CountText.text(sizes.count - 1, "other size"))" : ""))"
     }
 
-    /// What was assumed about a test set's files. Generating takes too long to learn that at the end.
+    /// The assumptions about a test set's files. They are shown before generating, which takes too long to learn them at the
+    /// end.
     private var fileNotes: [String] {
         plan.variants.contains { $0.kind == .generated } ? plan.files?.notes ?? [] : []
     }
@@ -217,7 +220,7 @@ struct DryRunText {
         }
     }
 
-    /// What would be skipped or fail.
+    /// The warnings about what would be skipped or fail.
     var problems: [String] {
         [emptyAblation.map { _ in ScoreFact.Kind.emptyAblation.text() }].compactMap(\.self)
             + (preview?.warnings ?? []) + plan.noteTexts(at: .warning)
@@ -251,10 +254,10 @@ struct DryRunText {
             + "the content of the videos)"
     }
 
-    /// Seconds of work from which on a person is told before it begins.
+    /// The user is told beforehand of work that takes more seconds than this.
     static let longWork = 60.0
     private static let workForGPU = 3600.0
-    /// Seconds of scoring from which on the slowest network is named.
+    /// The slowest network is named if scoring takes more seconds than this.
     private static let noticeableWork = 5.0
 
     /// The time of the work that a GPU would take over. Custom models choose their device themselves.
@@ -278,7 +281,7 @@ struct DryRunText {
         return hasLargeModel && !isAblation ? "--model small" : nil
     }
 
-    /// nil for work of an hour or less.
+    /// Returns the advice to use a GPU, or nil for work of an hour or less.
     static func gpuAdvice(secondsOnCPU seconds: Double, smallModel option: String?) -> String? {
         guard seconds > workForGPU else { return nil }
         let gpus = CUDADriver.deviceNames.uniqued().joined(separator: " or ")
@@ -287,14 +290,14 @@ struct DryRunText {
         return advice + "on a machine with an NVIDIA GPU" + (option.map { ", or try \($0)" } ?? "")
     }
 
-    /// What somebody wants to know before the work begins.
+    /// The warnings and notes that are printed before the work begins.
     var notes: [Note] {
         plan.noteTexts(at: .warning).map(Note.warning) + (fileNotes + planNotes + advice).map(Note.routine)
     }
 
     private var isAblation: Bool { Set(plan.variants.compactMap(\.toggles)).count > 1 }
 
-    /// An ablation of the small model is in vain, which comes before anything else.
+    /// The warning that an ablation of the small model is pointless. It is printed before anything else.
     var emptyAblation: Note? {
         guard plan.variants.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
         return .warning(ScoreFact.Kind.emptyAblation.text())
@@ -315,7 +318,8 @@ struct DryRunText {
         return lines
     }
 
-    /// `ConsistI2V on clips: 10 samples, 1 seed, about 30 s`; nil for scoring that takes less than a minute.
+    /// A line such as `ConsistI2V on clips: 10 samples, 1 seed, about 30 s`. It is nil for scoring that takes less than a
+    /// minute.
     var headline: String? {
         let variants = plan.variants.filter { $0.kind != .reference }
         let isGenerating = variants.contains { $0.kind == .generated }
@@ -342,7 +346,7 @@ struct DryRunText {
         return "\(subject): \(facts.joined(separator: ", "))"
     }
 
-    /// `raft_things, 4 min 2 s (dynamic_degree)`; nil for short work.
+    /// The slowest network, as in `raft_things, 4 min 2 s (dynamic_degree)`. It is nil for short work.
     private var slowest: String? {
         guard estimate.scoringSeconds ?? 0 > Self.noticeableWork, estimate.networks.count > 1,
             let network = estimate.networks.first
@@ -377,7 +381,7 @@ struct DryRunText {
 }
 
 extension RunPlan {
-    /// `4 of 15 samples` for a trial with `--limit` or `--skip`.
+    /// A text such as `4 of 15 samples` for a trial with `--limit` or `--skip`, and otherwise nil.
     fileprivate var trialPhrase: String? {
         for fact in findings.facts {
             if case .subset(let samples, let total) = fact.kind { return "\(samples) of \(total) samples" }

@@ -7,7 +7,7 @@ protocol ExampleCommand: ParsableCommand {
     static var examples: String { get }
 }
 
-/// The end of every command's help.
+/// Prints the examples at the end of a command's help.
 enum Examples {
     /// Prints the help that was asked for with the examples of its command, and ends the process. Does nothing for other
     /// errors.

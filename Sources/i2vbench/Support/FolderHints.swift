@@ -6,6 +6,8 @@ import Reports
 
 /// Notices when the folders given to `score` were probably meant differently, and says what to type instead.
 enum FolderHints {
+    /// Returns the hint, or nil if the folders seem to be meant as they were scored.
+    ///
     /// - Parameter words: the videos as the command line names them.
     static func hint(for report: Report, words: [String]) -> String? {
         let content = report.content
@@ -71,7 +73,7 @@ enum FolderHints {
             + ShellText.quoted(root + "{sample}/{model}" + videoExtension(in: example))
     }
 
-    /// Folders without a sample in common may be parts of one model's videos.
+    /// Returns a hint if the folders have no sample in common, because they may be parts of one model's videos.
     private static func oneModel(in folders: [String], _ content: ReportContent) -> String? {
         let present = content.scores.filter { $0.cause?.isAbsence != true }.map(\.video)
         let models = Dictionary(grouping: present, by: \.sample).values.map { Set($0.map(\.variantID)).count }
@@ -90,7 +92,7 @@ enum FolderHints {
         ShellText.quoted(folder) + (folder.hasSuffix("/") ? "" : "/") + glob
     }
 
-    /// Such as `.mp4`; empty if the folder has no video file.
+    /// Returns the extension of a folder's videos, such as `.mp4`, or an empty text if it has none.
     private static func videoExtension(in folder: String) -> String {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
         let endings = [".mp4", ".webm", ".mkv", ".mov", ".avi", ".gif", ".npy"]

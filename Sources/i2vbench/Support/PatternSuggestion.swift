@@ -3,10 +3,10 @@ struct PatternSuggestion {
     private(set) var text = ""
     private(set) var factors: [String] = []
 
-    /// Two folders such as `v1` and `v2` are as well compared by their names.
+    /// Two folders, such as `v1` and `v2`, need no pattern: their names serve as well.
     private static let fewestFolders = 3
 
-    /// nil unless all paths have the same sequence of words, numbers and separators, and at most one word varies.
+    /// Returns nil unless all paths have the same sequence of words, numbers and separators, and at most one word varies.
     init?(_ folders: [String]) {
         let rows = folders.map(Self.tokens)
         guard rows.count >= Self.fewestFolders, rows.allSatisfy({ $0.count == rows[0].count }) else {

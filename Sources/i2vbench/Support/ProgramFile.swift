@@ -1,7 +1,8 @@
 import Foundation
 
+/// Finds the file of the running `i2vbench`.
 enum ProgramFile {
-    /// How other processes start this program.
+    /// Returns the path with which to start this program again.
     ///
     /// A packed program runs through the loader that was packed with it (`Packaging/launcher.c`). The loader is then the
     /// running executable, and the launcher gives its own path in place of the program's name.

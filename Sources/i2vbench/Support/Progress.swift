@@ -4,8 +4,8 @@ import Foundation
 import I2VBenchKit
 import Synchronization
 
-/// Tells on standard error how far a long job is and when it will be done: a bar that redraws itself on a
-/// terminal, a plain line now and then elsewhere, nothing when asked to be quiet.
+/// Shows the progress and remaining time of a long job on standard error. A terminal gets a bar that is redrawn, a log gets an
+/// occasional line, and `--quiet` gets nothing.
 final class ProgressReporter: @unchecked Sendable {
     private enum Style { case bar, lines, silent }
 
@@ -26,7 +26,7 @@ final class ProgressReporter: @unchecked Sendable {
         style = isQuiet ? .silent : Self.redraws && !MessageRecord.isWanted ? .bar : .lines
     }
 
-    /// Whatever ends the work, an error's text has a line of its own.
+    /// Clears the bar, so that an error's text starts on a line of its own.
     deinit { stop() }
 
     private static let environment = ProcessInfo.processInfo.environment
@@ -89,7 +89,7 @@ final class ProgressReporter: @unchecked Sendable {
         lock.withLock { clearBar() }
     }
 
-    /// `75 s` as `1 min 15 s`; below ten seconds with one decimal.
+    /// Formats a duration, such as `1 min 15 s` for 75 seconds. Below ten seconds it has one decimal.
     static func duration(_ seconds: Double) -> String {
         if seconds < 10 { return String(format: "%.1f s", seconds) }
         let whole = Int(seconds.rounded())
@@ -111,7 +111,7 @@ final class ProgressReporter: @unchecked Sendable {
     /// Seconds between two lines, for programs that show the progress themselves, such as the Python package.
     private static let lineSeconds = environment["I2VBENCH_PROGRESS_SECONDS"].flatMap(Double.init)
 
-    /// What all reporters of the process have written to a log.
+    /// The titles and times of the lines that all reporters of the process have written to a log.
     private struct Log {
         var titles: Set<String> = []
         var first = ContinuousClock.now
@@ -174,16 +174,17 @@ extension PlanningProgress {
     }
 }
 
+/// Shows the progress and messages of a run on standard error.
 final class ConsoleObserver: NoteObserver {
     private struct State {
         var reporter: ProgressReporter?
         var done = 0
         var stage: RunStage?
-        /// Outlasts its stage, until all videos are generated.
+        /// The counter of generated videos. It outlasts its stage until all videos are generated.
         var generation: Generation?
         /// The number of videos to score, while the counter of `generation` stands in for theirs.
         var scoredBetweenRounds: Int?
-        /// nil unless a built-in model is generating.
+        /// The videos in progress, or nil unless a built-in model is generating.
         var currentVideos: CurrentVideos?
 
         func show(note: String = "") {
@@ -210,13 +211,13 @@ final class ConsoleObserver: NoteObserver {
     }
 
     private let messages: OutputOptions
-    /// What is counted while videos are generated: they, or the steps of a single one.
+    /// The title of the counter during generation, which counts videos or the steps of a single one.
     private let label: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
     private let topics = Mutex<Set<Note.Topic>>([])
 
-    /// What has been printed. Neither further test sets nor the results repeat it.
+    /// The topics of the notes that have been printed. Neither further test sets nor the results repeat them.
     var announced: Set<Note.Topic> { topics.withLock(\.self) }
 
     private func hasAnnounced(_ topic: Note.Topic) -> Bool { topics.withLock { $0.contains(topic) } }
@@ -234,7 +235,7 @@ final class ConsoleObserver: NoteObserver {
 
     var stage: RunStage? { state.withLock(\.stage) }
 
-    /// Of all test sets so far.
+    /// The estimated time of networks on the CPU, summed over all test sets so far.
     private let secondsOnCPU = Mutex(0.0)
     /// The longest that any test set has estimated for generating one video.
     private let secondsPerVideo = Mutex<Double?>(nil)
@@ -369,7 +370,7 @@ final class ConsoleObserver: NoteObserver {
 }
 
 extension ConsoleObserver {
-    /// Turns Ctrl-C into a wish to stop, and says so unless quiet, for as long as the value lives.
+    /// Turns Ctrl-C into a request to stop, and says so unless quiet, for as long as the returned value lives.
     func watch(_ interruption: Interruption) -> SignalWatch {
         SignalWatch(interruption) { [self] in
             // A download ends at once.
@@ -379,7 +380,7 @@ extension ConsoleObserver {
         }
     }
 
-    /// What an interruption waits for, and for how long if that is known.
+    /// A phrase for the work that an interruption waits for, with its duration if that is known.
     private var workBeforeStopping: String {
         guard let current = state.withLock(\.currentVideos) else { return "the videos in progress" }
         let progress = current.progress
@@ -440,6 +441,6 @@ extension ConsoleObserver {
         }
     }
 
-    /// A bar that moves only by whole units shows at least one.
+    /// Rounds up to whole megabytes, so that a bar has at least one unit.
     private static func megabytes(_ bytes: Int) -> Int { (bytes + 999_999) / 1_000_000 }
 }

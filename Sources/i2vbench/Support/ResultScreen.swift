@@ -2,7 +2,7 @@ import Foundation
 import I2VBenchKit
 import Reports
 
-/// What a command prints of its results: the remarks on its runs, each once, then the main table and the findings.
+/// The results as a command prints them: the remarks on its runs, each once, then the main table and the findings.
 struct ResultScreen {
     /// One test set, with its name if there are several.
     struct Run {
@@ -12,14 +12,14 @@ struct ResultScreen {
 
     var runs: [Run]
     var page: FirstPage
-    /// Replaces the page's table, and asks for all details.
+    /// The detailed table that replaces the page's. If it is set, all other details are printed too.
     var table: MainTable?
     var listsFailures = false
     var perVideo = false
-    /// What the command has said before the results.
+    /// The topics of the notes that the command has printed before the results.
     var announced: Set<Note.Topic> = []
 
-    /// The remarks and the legend say these in full.
+    /// The kinds of findings that are not printed, because the remarks and the legend cover them.
     private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .inputs]
 
     var text: String {

@@ -3,8 +3,8 @@ import I2VBenchKit
 import Reports
 import Statistics
 
-/// What `--json` prints of a run: a summary, and beside it everything that `report.json` has. Values of single videos are
-/// left out unless they are asked for.
+/// The output of `--json` for one run: a summary, together with everything that `report.json` has. Values of single videos are
+/// included only on request.
 struct JSONResult: Encodable {
     var summary: JSONObject
     private var record: JSONRenderer.Record
@@ -30,7 +30,7 @@ struct JSONResult: Encodable {
 }
 
 extension EvaluationReport {
-    /// Names the folder instead of a `report.json` that was not written.
+    /// The summary of the report. It names the folder instead if `report.json` was not written.
     var summary: JSONObject {
         if isWritten { return report.summary(folder: folder) }
         var summary = report.summary(folder: nil)

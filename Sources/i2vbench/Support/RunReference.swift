@@ -5,7 +5,7 @@ import I2VBenchKit
 import Samples
 import Store
 
-/// Results as commands name them: a folder, `FOLDER@EXPERIMENT`, `FOLDER:RUN`, or the number of a run in `--store`.
+/// An argument that names results: a folder, `FOLDER@EXPERIMENT`, `FOLDER:RUN`, or the number of a run in `--store`.
 struct RunReference: ExpressibleByArgument, Hashable {
     static let help =
         "A results folder for its last experiment, FOLDER@N for another, or FOLDER/TESTSET for one test set."
@@ -16,7 +16,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
     var experiment: Int64?
     private var masksSecrets = true
 
-    /// The same results as they are stored. Running their command again needs its signed links.
+    /// The same reference without masking of secrets. Running a command again needs its signed links.
     var unmasked: RunReference {
         var reference = self
         reference.masksSecrets = false
@@ -46,7 +46,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return number
     }
 
-    /// For commands that take a single run. Of a sweep with several test sets, it takes the last and says so.
+    /// Opens a single run. In a sweep with several test sets, it takes the last and says so.
     func open(store option: String?) throws -> ExperimentResults.Run {
         let results = try openAll(store: option)
         let run = results.leadingRun
@@ -67,6 +67,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
         return folders.isEmpty ? [self] : folders.map(RunReference.init(folder:))
     }
 
+    /// Opens all runs that the reference names.
+    ///
     /// - Parameter withShards: whether the results of shards count before they are merged. They can only be read.
     func openAll(store option: String?, withShards: Bool = false) throws -> ExperimentResults {
         guard let named = path ?? option else {
@@ -169,7 +171,7 @@ struct RunReference: ExpressibleByArgument, Hashable {
 }
 
 extension ExperimentResults.Run {
-    /// For outputs that have no place of their own to say that a test set is not current.
+    /// Prints a note if the test set is not current, for outputs that cannot show that themselves.
     func noteStatus() {
         guard let caution = status.caution else { return }
         printToStandardError(.routine("\(name) is \(status.label): \(caution)"))

@@ -2,12 +2,12 @@ import Foundation
 import I2VBenchKit
 import Reports
 
-/// What commands print of a run: its tables and the notes on them.
+/// The parts of a run's printed results other than the main table: remarks, failures, totals and the scores of each video.
 struct RunTables {
     private let report: Report
     private let content: ReportContent
     private let listsFailures: Bool
-    /// What the command has said before the results.
+    /// The topics of the notes that the command has printed before the results.
     private let announced: Set<Note.Topic>
 
     /// - Parameter listsFailures: whether every failed video is named, not the first few for each reason.
@@ -18,7 +18,7 @@ struct RunTables {
         self.listsFailures = listsFailures
     }
 
-    /// What to know about the files and the failures of the run. It goes before the table.
+    /// Returns the remarks on the files and failures of the run, which are printed before the table.
     ///
     /// - Parameter isDetailed: whether it also has the routine notes and the events, and counts files of which none was skipped.
     func remarks(isDetailed: Bool) -> [Note] {
@@ -110,7 +110,7 @@ struct RunTables {
         return notes + failures.map { Note($0) }
     }
 
-    /// False if all metrics that a fact is about lack their weights.
+    /// Returns false if all metrics that a fact is about lack their weights.
     private func changesNumbers(_ fact: ScoreFact) -> Bool {
         let affected = content.metrics.filter { fact.metrics?.contains($0.id) ?? true }
         return affected.isEmpty || affected.contains { $0.unavailable == nil }
@@ -135,7 +135,8 @@ struct RunTables {
         return lines
     }
 
-    /// Metrics without weights, by what helps: a download, which one command does for all of them, or another file.
+    /// The notes on metrics without weights: one for all that a download would fix, and one for each reason that needs another
+    /// file.
     private var unavailable: [Note] {
         func reason(_ metric: MetricInfo) -> String {
             metric.unavailable.map { "\($0.reason) \($0.remedy)" } ?? ""
@@ -155,7 +156,7 @@ struct RunTables {
         return lines + (listsFailures ? missing.map(reason).uniqued().map { Note($0) } : [])
     }
 
-    /// Sets without a value, then scores that were skipped, by reason.
+    /// The notes on distribution metrics without a value, then on skipped scores, grouped by reason.
     private var skips: [Note] {
         let gaps = content.metrics.compactMap { metric -> ReportContent.SetGap? in
             let setGaps = content.setGaps.filter { $0.metric == metric.id }
@@ -191,7 +192,7 @@ struct RunTables {
             }
     }
 
-    /// `6 videos (a, b, c and 3 more)`.
+    /// Returns a text such as `6 videos (a, b, c and 3 more)`.
     private func described(_ group: FailureGroup) -> String {
         CountText.text(group.videos.count, "video")
             + (content.variants.count > 1 ? " of \(group.variantID)" : "")

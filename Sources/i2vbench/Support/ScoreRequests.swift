@@ -5,7 +5,8 @@ import Tensor
 /// `i2vbench score -`: a request on every line of standard input, an answer on every line of standard output, with networks
 /// that stay loaded in between. The Python package's `Scorer` uses it.
 struct ScoreRequests {
-    /// `{"videos": ["batch.npy"], "prompts": "prompts.json", "images": "images/"}`; the last two are optional.
+    /// A request such as `{"videos": ["batch.npy"], "prompts": "prompts.json", "images": "images/"}`. The last two keys are
+    /// optional.
     private struct Request: Decodable {
         var videos: [String]
         var prompts: String?

@@ -29,7 +29,7 @@ struct ShortHelp {
     private static let usagePrefix = "USAGE: "
     private static let argumentsTitle = "ARGUMENTS"
 
-    /// nil if the message is not the command's help, as when `--version` was given too.
+    /// Returns nil if the message is not the command's help, as when `--version` was given too.
     ///
     /// - Parameter message: all that the parser prints for `--help`.
     init?(of command: any ShortHelpCommand.Type, from message: String) {
@@ -56,7 +56,8 @@ struct ShortHelp {
         text = blocks.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Headings are not indented, entries are by two spaces, and their further lines by more.
+    /// Splits help into sections. Headings are not indented, entries are indented by two spaces, and their further lines by
+    /// more.
     private static func sections(in lines: ArraySlice<String>) -> [Section] {
         var sections: [Section] = []
         for line in lines where !line.isEmpty {

@@ -3,9 +3,10 @@ import Foundation
 import I2VBenchKit
 import Store
 
-/// The database behind a path: its own, that of the sweep whose test set it is, or the one that its report was made from.
+/// Finds the database for a path. That is the folder's own, that of the sweep whose test set it is, or the one that its report
+/// was made from.
 struct StoreLocation {
-    /// It need not exist.
+    /// The path of the database, which need not exist.
     private(set) var file: String
     /// Whether the path is that of the database itself.
     let isFile: Bool
@@ -64,8 +65,8 @@ struct StoreLocation {
             advice: "Run the whole plan.")
     }
 
-    /// A report names its database from the folder that the run was started in, which is one of those around its own. That
-    /// name may belong to another database by now, so only one with the report's run is accepted.
+    /// Finds the database of a report. The report names it relative to the working directory of the run, which is one of the
+    /// report's parent folders. That name may belong to another database by now, so only one with the report's run is accepted.
     private static func store(named name: String, of provenance: ReportContent.Provenance, around report: URL)
         throws -> String
     {

@@ -8,7 +8,7 @@ struct SummaryTable {
     private let main: MainTable
     /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
     private let isDetailed: Bool
-    /// What the command has said before the results.
+    /// The topics of the notes that the command has printed before the results.
     private let announced: Set<Note.Topic>
     private let weights: WeightMarks
     /// The rows and columns of the table.
@@ -17,7 +17,7 @@ struct SummaryTable {
     /// In a sweep, the measures of test sets that have a single model. They are listed as text, which takes far fewer lines.
     private let listed: [MainTable.Measure]
 
-    /// What the table shows. The first layout that fits the line is used.
+    /// The ways to arrange the table. The first that fits the width of a line is used.
     private enum Layout {
         /// These two are for a single model.
         case categoryColumns, categoryRows
@@ -45,7 +45,7 @@ struct SummaryTable {
         }
     }
 
-    /// `ucf-101, 10 videos: FVD ↓ 27.39, FID ↓ 8.30`
+    /// The lines for `listed`, such as `ucf-101 (10 videos): FVD ↓ 27.39, FID ↓ 8.30`.
     private var listing: [String] {
         listed.grouped(by: \.testSet).flatMap { alike -> [String] in
             guard let variant = main.report(of: alike[0]).content.variants.first(where: \.competes) else {
@@ -143,7 +143,7 @@ struct SummaryTable {
 
     private static let mostCategories = 24
 
-    /// Those that get a column or a row; none unless there is one model.
+    /// The categories that get a column or a row. There are none unless there is exactly one model.
     private var categories: [String] {
         guard !isDetailed, variants.count(where: \.competes) == 1,
             let measure = measures.first(where: main.hasVideoScores)
@@ -233,7 +233,7 @@ struct SummaryTable {
         return table
     }
 
-    /// The number of videos, unless each test set has its own.
+    /// The text of the upper left cell: the number of videos, unless each test set has its own.
     private var corner: String {
         guard let first = measures.first, first.testSet == nil else { return "" }
         let usual = measures.map(videos).grouped(by: \.self).max {
@@ -246,7 +246,7 @@ struct SummaryTable {
         text + (main.isUntested(measure) ? gap + "°" : "")
     }
 
-    /// Stands before a mark.
+    /// The space before a mark.
     private var gap: String { isDetailed ? " " : "" }
 
     private struct Cell {
@@ -296,7 +296,7 @@ struct SummaryTable {
         return [counts.first ?? 0, counts.last ?? 0].uniqued().map(String.init).joined(separator: "–")
     }
 
-    /// An ablation asks what each component does, not which variant is best.
+    /// Whether the best value is marked. The short table of an ablation omits that, because it asks what each component does.
     private var marksBest: Bool { isDetailed || !main.labels.isAblation }
 
     private func legend(_ layout: Layout) -> [String] {

@@ -39,6 +39,8 @@ struct SweepArguments: ParsableArguments {
             "--shard cannot be combined with --suite or --row; write a smaller plan instead.")
     }
 
+    /// Runs the sweep and prints its results.
+    ///
     /// - Parameters:
     ///   - source: the plan that `options` name, as the command has completed it.
     ///   - printsList: whether JSON is a list of test sets, instead of the object of the only one.
@@ -115,6 +117,7 @@ struct SweepArguments: ParsableArguments {
     }
 }
 
+/// The options `--suite` and `--row`, which select the part of a plan to work on.
 struct PlanPartOptions: ParsableArguments {
     @Option(
         name: .customLong("suite"),

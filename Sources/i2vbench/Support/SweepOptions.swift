@@ -4,7 +4,7 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
-/// What the commands on plans have in common: the plan, its results folder, and values that replace the plan's.
+/// The options of all commands that take a plan: the plan, its results folder, and values that replace the plan's.
 struct SweepOptions: ParsableArguments {
     @Argument(
         help: .value(
@@ -15,7 +15,7 @@ struct SweepOptions: ParsableArguments {
     @Option(help: .value("folder", "Results folder (default: runs/ and the name of the test set or plan)."))
     var out: String?
 
-    /// Slurm jobs read the plan as it was when they were submitted, and `reproduce` as it was run.
+    /// A copy of the plan to read instead. Slurm jobs use the plan as it was submitted, and `reproduce` as it was run.
     @Option(help: .private)
     var planCopy: String?
 

@@ -2,10 +2,10 @@ import Foundation
 import I2VBenchKit
 import Store
 
-/// Which runs of two results belong together.
+/// Pairs the runs of two experiments by test set, for `compare`.
 struct TestSetPairing {
     struct Pair {
-        /// nil for two single runs.
+        /// The name of the test set, or nil if each side has only one.
         var testSet: String?
         var run: ExperimentResults.Run
         var baseline: ExperimentResults.Run
@@ -80,7 +80,8 @@ struct TestSetPairing {
 }
 
 extension TestSetPairing {
-    /// nil unless both sides are experiments of one database that share videos, and all of these are identical.
+    /// Returns the before-and-after view. It is nil unless both sides are experiments of one database that share videos, and
+    /// all of these are identical.
     func lookingBack(from new: ExperimentResults) throws -> LookingBack? {
         guard pairs.allSatisfy(\.hasOneDatabase) else { return nil }
         var testSets: [LookingBack.TestSet] = []

@@ -7,6 +7,7 @@ import Generators
 import I2VBenchKit
 import Tensor
 
+/// `i2vbench demo`: a hidden command that renders the toy clips of the examples, or validates metrics on them.
 struct DemoCommand: AsyncParsableCommand, ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "demo",

@@ -6,6 +6,7 @@ import I2VBenchKit
 import Tensor
 
 extension DemoCommand {
+    /// `i2vbench demo validate`: checks that metrics respond to corrupted clips, or checks the videos of the demo model.
     struct Validate: ExampleCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check that metrics respond to increasing corruption.",

@@ -4,6 +4,7 @@ import Benchmarks
 import Foundation
 import Tensor
 
+/// `i2vbench suite`: downloads or checks a dataset, or writes a test set's sample list or inputs.
 struct TestSetCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "suite", abstract: "Download or validate a dataset, or write its samples or inputs.",
@@ -15,7 +16,7 @@ struct TestSetCommand: ExampleCommand {
         """
 }
 
-/// The data set that a command looks at.
+/// The options that name a dataset and its files.
 struct DatasetOptions: ParsableArguments {
     @Argument(help: "Id of the test set, such as ucf-101; see `i2vbench list test-sets`.")
     var suite: String
@@ -34,7 +35,9 @@ struct DatasetOptions: ParsableArguments {
 
     var compute: Compute { Compute(threads: workers.count) }
 
-    /// The test set, which must be one of a data set, and its folder. Throws: `TestSetError`.
+    /// Returns the definition of the dataset's test set, and the folder of that definition.
+    ///
+    /// - Throws: `TestSetError` if the test set is no dataset.
     func definition() throws -> (TestSetDefinition, folder: String) {
         let registry = try testSetOptions.registry()
         let definition = try registry.definition(suite)

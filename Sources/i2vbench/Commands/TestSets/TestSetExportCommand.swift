@@ -3,6 +3,7 @@ import Benchmarks
 import Tensor
 
 extension TestSetCommand {
+    /// `i2vbench suite export`: writes the input images and prompts of a test set.
     struct Export: ExampleCommand {
         static let configuration = CommandConfiguration(
             abstract: "Write the input images and prompts of a test set, to run a model elsewhere.",

@@ -110,7 +110,7 @@ extension DatasetArchive {
     }
 }
 
-/// What `suite fetch` prints, as text or as JSON.
+/// The result that `suite fetch` prints, as text or as JSON.
 private struct FetchResult: Encodable {
     struct Archive: Encodable {
         enum Outcome: String, Encodable { case planned, present, unpacked }

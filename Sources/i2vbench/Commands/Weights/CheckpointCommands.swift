@@ -3,6 +3,7 @@ import Checkpoints
 import Foundation
 import Networks
 
+/// `i2vbench inspect`: a hidden command that lists the tensors of a checkpoint.
 struct InspectCommand: AsyncParsableCommand, ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "inspect",
@@ -44,8 +45,8 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
         }
     }
 
-    /// What the network asks for, and the tensor of the file that answers. None where the file has the network's names,
-    /// nil where nobody asked.
+    /// The names of a network's tensors, each with the tensor of the file that is loaded into it. The list is empty if the file
+    /// has the network's own names, and nil without `--network`.
     private typealias Bindings = [(name: String, tensor: String)]?
 
     private func bindings(in checkpoint: Checkpoint) throws -> Bindings {
@@ -107,6 +108,7 @@ struct InspectCommand: AsyncParsableCommand, ExampleCommand {
     }
 }
 
+/// `i2vbench convert`: a hidden command that converts a checkpoint to safetensors.
 struct ConvertCommand: AsyncParsableCommand, ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "convert",
@@ -143,7 +145,7 @@ struct ConvertCommand: AsyncParsableCommand, ExampleCommand {
 }
 
 extension ConvertCommand: WritingCommand {
-    /// An index stands for its shards too.
+    /// The checkpoint and, if it is an index, the files of its shards.
     var inputs: [NamedPath] {
         get throws {
             try ([input] + Checkpoint.open(input).filePaths).map {

@@ -3,6 +3,7 @@ import Files
 import Foundation
 import I2VBenchKit
 
+/// `i2vbench licences`: prints the licences of i2vbench and of the libraries that are packaged with it.
 struct LicencesCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "licences",

@@ -5,7 +5,7 @@ import I2VBenchKit
 import Reports
 import Tensor
 
-/// `i2vbench weights check`: whether the networks compute what they should, on this device.
+/// `i2vbench weights check`: tests whether the networks give their known answers on this device.
 struct WeightsCheckCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "check", abstract: "Run the downloaded networks against known answers.",

@@ -6,7 +6,7 @@ import I2VBenchKit
 import Metrics
 import Synchronization
 
-/// `i2vbench weights`: the published files on this machine.
+/// `i2vbench weights`: the commands that manage the official weight files on this machine.
 struct WeightsCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "weights", abstract: "Download, verify and copy the official weights.",
@@ -32,7 +32,7 @@ struct WeightsCommand: ExampleCommand {
         """
 }
 
-/// `i2vbench weights list`: every published file that is known.
+/// `i2vbench weights list`: lists all official weight files.
 struct WeightsListCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "List the official weight files with size, licence and source.")
@@ -89,7 +89,7 @@ extension Listed {
     }
 }
 
-/// `i2vbench weights status`: which published files are on this machine.
+/// `i2vbench weights status`: shows which official files are on this machine.
 struct WeightsStatusCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Show which official weight files are on this machine.",
@@ -120,7 +120,7 @@ struct WeightsStatusCommand: ExampleCommand {
     }
 }
 
-/// `i2vbench weights verify`: whether files on this machine are the published ones.
+/// `i2vbench weights verify`: compares the hashes of the files on this machine with the official ones.
 struct WeightsVerifyCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify", abstract: "Verify the hashes of the official weight files on this machine.",
@@ -181,7 +181,7 @@ extension Listed {
 }
 
 extension WeightVerification.Verdict {
-    /// What the file was compared with.
+    /// The verdict as the table prints it.
     fileprivate var label: String {
         switch self {
         case .published: "official"
@@ -193,7 +193,7 @@ extension WeightVerification.Verdict {
     }
 }
 
-/// What stands for published files on the command line.
+/// Resolves names on the command line to official weight files.
 enum WeightNames {
     static let help: ArgumentHelp =
         "Names of files, networks or models, or all; see `i2vbench weights list`."

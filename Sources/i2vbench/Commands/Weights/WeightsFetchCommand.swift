@@ -4,7 +4,7 @@ import Downloads
 import Foundation
 import I2VBenchKit
 
-/// `i2vbench weights fetch`: brings published files onto this machine.
+/// `i2vbench weights fetch`: downloads official weight files.
 struct WeightsFetchCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "fetch", abstract: "Download official weights. Interrupted downloads resume.",
@@ -91,7 +91,7 @@ struct WeightsFetchCommand: ExampleCommand {
     }
 }
 
-/// `i2vbench weights export`: for machines without a network.
+/// `i2vbench weights export`: copies weights into an archive or folder for a machine without internet access.
 struct WeightsExportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "export",
@@ -133,7 +133,7 @@ struct WeightsExportCommand: ExampleCommand {
     }
 }
 
-/// `i2vbench weights import`: the other end of `export`.
+/// `i2vbench weights import`: copies exported weights into the caches.
 struct WeightsImportCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Copy weights from an exported archive or folder into the caches.",
@@ -174,7 +174,7 @@ struct WeightsImportCommand: ExampleCommand {
     }
 }
 
-/// `i2vbench weights add`: for files that came another way.
+/// `i2vbench weights add`: imports official weights that the user has downloaded in another way.
 struct WeightsAddCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
