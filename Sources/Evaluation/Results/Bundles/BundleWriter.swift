@@ -7,7 +7,10 @@ import Store
 import StoredWork
 import Workers
 
-/// Adds the databases to a bundle whose reports and videos are written, and lists the inputs that stay behind.
+/// Completes a bundle, the folder that `report --bundle` writes for sending to others.
+///
+/// The reports and videos are already in the folder. This adds copies of the databases, and a list of the input files that the
+/// bundle does not include.
 package struct BundleWriter {
     static let experimentsFolder = "experiments"
     private static let databaseName = "store.sqlite"
@@ -23,7 +26,7 @@ package struct BundleWriter {
         self.hasSubfolders = hasSubfolders
     }
 
-    /// False if the folder is that of the results themselves.
+    /// Whether the databases must be copied. It is false if the folder is the results folder itself.
     private var needsDatabases: Bool {
         let target = folder.resolvingSymlinksInPath().path + "/"
         return !results.contains { results in
@@ -46,11 +49,13 @@ package struct BundleWriter {
         }
     }
 
-    /// The paths of the databases, as seen from the folder.
+    /// The paths of the databases, relative to the bundle's folder.
     private var databases: [String] {
         databaseFolders.map { $0 == "." ? Self.databaseName : "\($0)/\(Self.databaseName)" }
     }
 
+    /// Checks that writing the bundle would not overwrite another database.
+    ///
     /// - Throws: `ReportError.unwritable` if the folder has the database of other results.
     package func checkFolder() throws {
         guard needsDatabases else { return }
@@ -63,6 +68,7 @@ package struct BundleWriter {
             reason: "it has changed since it was exported, and may have results of its own")
     }
 
+    /// Writes the copies of the databases and `contents.json`, and removes what an earlier bundle has left.
     package func write(shortening paths: ShortPaths, note: @escaping (Note) -> Void) throws {
         guard needsDatabases else { return }
         let contents = ResultsBundle.Contents(
@@ -99,11 +105,13 @@ package struct BundleWriter {
         hasSubfolders ? ExperimentResults.subfolder(ofTestSet: run.name, in: folder) : folder
     }
 
+    /// Returns the runs whose reports are in the given folder of the bundle.
     private func runs(in reportFolder: URL) -> [ExperimentResults.Run] {
         results.flatMap(\.runs).filter { home(of: $0).path == reportFolder.path }
     }
 
-    /// Removes what an earlier bundle has left in the subfolder of a test set: its copies, or all if this bundle lacks the test set.
+    /// Removes what an earlier bundle has left in the subfolder of a test set. These are its unused copies of media, and also
+    /// its report if this bundle lacks the test set.
     private func removeEarlierBundle(from subfolder: URL, note: @escaping (Note) -> Void) throws {
         guard PathKind(at: subfolder.path) == .folder, !ReportFolder(subfolder).isOfResults else { return }
         let groups = runs(in: subfolder).isEmpty ? Set(ReportFolder.Group.allCases) : []
@@ -113,13 +121,15 @@ package struct BundleWriter {
         rmdir(subfolder.path)
     }
 
-    /// Copies of the present videos stay, because their originals may be gone.
+    /// Removes the copies of images and videos that no run of this bundle shows. The others stay, because their originals may
+    /// be gone.
     private func removeUnusedCopies(in files: ReportFolder) throws {
         let shown = try runs(in: files.url).map { (try $0.report(), $0.home) }
         let names = try PictureSource(shown, folder: files.url).mediaNames
         try files.removeCopies { names.contains($0.prefix(PictureSource.digestLength)) }
     }
 
+    /// Selects the rows that go into the copy of a database, and gives the paths that the videos have in the bundle.
     private func sentResults(of results: ExperimentResults, at databaseFolder: String) throws
         -> SentResults
     {
@@ -169,7 +179,7 @@ package struct BundleWriter {
 }
 
 extension StoredRun {
-    /// What the findings in its videos, input images and reference videos are stored under.
+    /// The content hashes under which the findings in its videos, input images and reference videos are stored.
     fileprivate var seenContents: [String] {
         get throws {
             let videos = runVideos.flatMap { video in

@@ -6,7 +6,7 @@ import Store
 
 /// A folder from `report --bundle`, as its recipient reads it.
 package struct ResultsBundle: Sendable {
-    /// `contents.json`
+    /// The file `contents.json` of a bundle.
     struct Contents: Codable, Sendable {
         /// The folders that have a database: `.`, or `experiments/NAME` for each of several experiments.
         var databases: [String]
@@ -26,7 +26,7 @@ package struct ResultsBundle: Sendable {
         self.contents = contents
     }
 
-    /// nil for any other folder.
+    /// Reads the bundle in a folder. Returns nil if the folder is not a bundle.
     package init?(at folder: URL) {
         let file = folder.appendingPathComponent(Contents.fileName)
         guard let text = try? String(contentsOf: file, encoding: .utf8),
@@ -37,7 +37,7 @@ package struct ResultsBundle: Sendable {
         self.init(folder: folder, contents: contents)
     }
 
-    /// The bundle that a database is part of.
+    /// Finds the bundle that a database is part of. Returns nil if there is none.
     package init?(of store: Store) {
         let path = store.path.parentFolder
         let folder = URL(fileURLWithPath: path.isEmpty ? "." : path, isDirectory: true)
@@ -51,7 +51,7 @@ package struct ResultsBundle: Sendable {
         self.init(at: parent.deletingLastPathComponent())
     }
 
-    /// The results folders of a bundle of several experiments; empty for that of one.
+    /// The results folders of a bundle of several experiments. It is empty for a bundle of one experiment.
     package var experiments: [String] {
         contents.databases.filter { $0 != "." }.map { "\(folder.relativePath)/\($0)" }
     }
@@ -62,7 +62,7 @@ package struct ResultsBundle: Sendable {
 }
 
 extension ExperimentResults {
-    /// The same results, with the folders that their reports have in a bundle.
+    /// Returns the same results, with the folders that their reports have in a bundle.
     package func placed(in bundle: ResultsBundle) -> ExperimentResults {
         var results = self
         // Test sets without a run were not sent.

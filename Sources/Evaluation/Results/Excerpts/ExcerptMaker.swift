@@ -5,10 +5,11 @@ import StoredWork
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
 package struct ExcerptMaker {
+    /// The results of one test set, under the name that requests use for it.
     package struct TestSet {
         package var name: String
         package var report: Report
-        /// Only the frame figure reads the videos.
+        /// Loads the runs. Only the figure of frames calls it, because it reads the videos.
         package var runs: () throws -> JoinedReport
 
         package init(_ name: String, _ report: Report, runs: @escaping () throws -> JoinedReport) {
@@ -17,7 +18,7 @@ package struct ExcerptMaker {
             self.runs = runs
         }
 
-        /// A bundled test set has a title. Others go by their names.
+        /// The name that captions use: the title of a built-in test set, or else the name.
         fileprivate var title: String {
             let testSet = report.content.testSet
             // Folders of videos get these names if the user gives none.
@@ -36,7 +37,7 @@ package struct ExcerptMaker {
         catalog = NameCatalog(testSets.map { NameCatalog.TestSet($0.name, $0.report) })
     }
 
-    /// The reports under the selection and in the style of a request.
+    /// Returns the reports with the selection and the style of a request applied.
     package func reports(for request: ExcerptRequest) throws -> [Report] {
         let choice = try catalog.resolve(request)
         return try chosen(choice, request).map { testSet in
@@ -46,14 +47,14 @@ package struct ExcerptMaker {
         }
     }
 
-    /// For a table that was built from `reports(for:)`.
+    /// Returns the files of a table that the caller has built from `reports(for:)`.
     package func files(of table: TableExcerpt, for request: ExcerptRequest) throws -> [ExcerptFiles] {
         var request = request
         request.options.latex = try catalog.resolve(request).latex
         return try request.files(of: table)
     }
 
-    /// One entry for each format of the request.
+    /// Makes the requested table or figure, and returns one entry for each format of the request.
     ///
     /// - Throws: `RunnerError` for a name that the results do not have, and for a video that cannot be read.
     package func files(for request: ExcerptRequest) throws -> [ExcerptFiles] {
@@ -89,6 +90,7 @@ package struct ExcerptMaker {
         return files
     }
 
+    /// Returns the chosen test sets that have a selected variant, limited to the chosen categories and in the request's style.
     private func chosen(_ choice: NameCatalog.Choice, _ request: ExcerptRequest) throws -> [TestSet] {
         try choice.testSets.flatMap { name in testSets.filter { $0.name == name } }.compactMap { testSet in
             let variants = testSet.report.content.variants
@@ -109,6 +111,7 @@ package struct ExcerptMaker {
         allowsEmpty && (try? catalog.check(request)) != nil
     }
 
+    /// Builds the requested table, or throws an error that says what the table would need.
     private func table(_ request: ExcerptRequest, in results: SelectedResults) throws -> TableExcerpt {
         let name = catalog.subject(of: request)
         if let table = results.table(named: name) { return table }
@@ -134,7 +137,8 @@ package struct ExcerptMaker {
             "table", expected: "a table of these results", found: name, advice: advice.joined(separator: " "))
     }
 
-    /// The beginning of a name is enough if only one chart has it, such as `categories` with one metric.
+    /// Returns the files of the requested chart. The beginning of a name is enough if only one chart has it, such as
+    /// `categories` with one metric.
     private func files(ofChart request: ExcerptRequest, in results: SelectedResults) throws -> [ExcerptFiles]
     {
         let name = request.subject == "first-page" ? "main" : catalog.subject(of: request)

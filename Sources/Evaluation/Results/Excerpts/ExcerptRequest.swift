@@ -7,10 +7,10 @@ import StoredWork
 package struct ExcerptRequest: Sendable {
     package enum Kind: String, Sendable { case table, figure }
 
-    /// A text for a variant, a model, a factor, a level, a metric, a test set or a category.
+    /// A text that the user assigns to the name of a variant, a model, a factor, a level, a metric, a test set or a category.
     package enum Renaming: Sendable {
         case pair(old: String, new: String)
-        /// `OLD=NEW`. Either name may contain `=`, too.
+        /// The unsplit text `OLD=NEW`. Either name may contain `=`, too.
         case text(String)
     }
 
@@ -18,32 +18,37 @@ package struct ExcerptRequest: Sendable {
     /// The name of the table or the figure in a report.
     package var subject: String
     package var options: ExcerptOptions
-    /// Empty for the default.
+    /// The formats to write. An empty list means the default format.
     package var formats: [OutputFormat] = []
     package var style = TableStyle.full
     package var bold = Report.Bold.best
 
-    /// Each is empty for all, or for the default.
+    /// The variants to show. This list and the next three are empty to select all, or the default.
     package var variants: [String] = []
     package var metrics: [String] = []
     package var testSets: [String] = []
     package var categories: [String] = []
-    /// Factors and levels.
+    /// The factors and levels to hide.
     package var hidden: [String] = []
     package var samples: [String] = []
     package var frames: [String] = []
-    /// Later ones take precedence.
+    /// The new names. Later entries take precedence.
     package var renamings: [Renaming] = []
     package var latexNames: [Renaming] = []
     package var citations: [Renaming] = []
 
     package var quoted: [Quotation] = []
-    /// Of the rows that other entries of its plan quote. The plan's common citations may name them.
+    /// The names of the rows that other tables of the same plan quote. The plan's common citations may refer to them.
     package var namesQuotedElsewhere: [String] = []
     package var showsSeedDeviation = false
     package var showsSeconds = false
 
-    /// - Parameter name: of its files; nil for the subject.
+    /// Creates a request with the default options.
+    ///
+    /// - Parameters:
+    ///   - kind: whether a table or a figure is wanted.
+    ///   - subject: its name in a report.
+    ///   - name: the name of its files, or nil to name them after the subject.
     package init(_ kind: Kind, _ subject: String, name: String? = nil) {
         self.kind = kind
         self.subject = FileSlug.text(
@@ -51,7 +56,7 @@ package struct ExcerptRequest: Sendable {
         options = ExcerptOptions(name: name ?? self.subject)
     }
 
-    /// `table ablation`
+    /// The name of the request in messages, such as `table ablation`.
     package var title: String { "\(kind.rawValue) \(options.name)" }
 
     package var showsFrames: Bool { kind == .figure && subject == FrameFigure.name }
@@ -69,6 +74,8 @@ package struct ExcerptRequest: Sendable {
             ? OutputFormat.ofTables : showsFrames ? OutputFormat.ofFrames : OutputFormat.ofCharts
     }
 
+    /// Sets the formats from their names.
+    ///
     /// - Throws: `RunnerError.unknown` for a format that this kind does not have.
     package mutating func setFormats(_ names: [String]) throws {
         formats = try names.map { name in
@@ -110,6 +117,8 @@ package struct ExcerptRequest: Sendable {
         try checkAdditions()
     }
 
+    /// Checks that quoted rows, seconds and seed deviations are requested only for tables that can show them, and checks the
+    /// LaTeX caption.
     private func checkAdditions() throws {
         let isMisplaced: KeyValuePairs = [
             "quoted rows": !quoted.isEmpty && !isPlainTableOfMeans,
@@ -135,7 +144,7 @@ package struct ExcerptRequest: Sendable {
     }
 }
 
-/// A frame by its number from 0, or by its place in videos of any length.
+/// The position of a frame: its number from 0, or a fraction of the video's length, such as `50%` or `last`.
 struct FramePosition {
     private enum Kind {
         case number(Int)
@@ -168,7 +177,7 @@ struct FramePosition {
         }
     }
 
-    /// It may lie beyond the end.
+    /// Returns the frame's number in a video of the given length. An explicit number may lie beyond the end.
     func number(inVideoOf frames: Int) -> Int {
         switch kind {
         case .number(let number): number

@@ -35,6 +35,7 @@ final class FramePictures {
             isPrinted: request.formats.isEmpty || request.formats.contains(.latex))
     }
 
+    /// Returns the sample that a word such as `typical` stands for.
     private func sample(withRole word: String, _ choice: SampleChoice) throws -> SampleChoice.Sample {
         guard let role = SampleChoice.Role(rawValue: word) else {
             throw RunnerError.unknownName(
@@ -50,6 +51,7 @@ final class FramePictures {
         return sample
     }
 
+    /// Reads the input image and the frames at the given positions, for each variant's video of one sample.
     private func pictures(
         of sample: SampleChoice.Sample, at positions: [FramePosition], _ source: PictureSource
     ) throws

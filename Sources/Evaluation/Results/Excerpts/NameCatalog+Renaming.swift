@@ -5,7 +5,8 @@ import Planning
 import Reports
 import StoredWork
 
-// New names, LaTeX forms, citations, and hidden factors and levels.
+// Applies the parts of a request that change how names are printed: new names, LaTeX forms, citations, and hidden factors and
+// levels.
 extension NameCatalog {
     /// Something that has a name in a table.
     private enum Named {
@@ -18,6 +19,7 @@ extension NameCatalog {
         case category(String)
     }
 
+    /// A `NAME=VALUE` entry after it has been split.
     private struct Assignment {
         var name: String
         var value: String
@@ -36,7 +38,8 @@ extension NameCatalog {
         }
     }
 
-    /// They can refer to the usual names, to the new ones, and to quoted rows.
+    /// Adds the request's LaTeX forms and citations to a choice. They can refer to the usual names, to new names, and to quoted
+    /// rows.
     func addLaTeX(of request: ExcerptRequest, to choice: inout Choice) throws {
         let newNames = try request.renamings.map { try read($0, option: "rename", example: "").value }
         let given = newNames + request.quoted.map(\.name) + request.namesQuotedElsewhere
@@ -58,7 +61,7 @@ extension NameCatalog {
         }
     }
 
-    /// A factor loses its column, and a level its rows.
+    /// Hides the column of a factor, or the rows that have a level.
     func hide(_ name: String, in choice: inout Choice) throws {
         if let factor = factor(named: name)
             ?? choice.selection.names.factors.first(where: { $0.value == name })?.key
@@ -85,7 +88,9 @@ extension NameCatalog {
         choice.selection.variants = shown
     }
 
-    /// As `--baseline` reads a name, such as `cfg=7.5,steps=25`. A model that only holds those values fixed comes second.
+    /// Returns the variants that a text such as `cfg=7.5,steps=25` describes, read as `--baseline` reads it.
+    ///
+    /// A model that only holds those values fixed is returned only if no swept variant matches.
     func variants(describedBy text: String) -> [Variant] {
         let assignments = text.split(separator: ",").map { part -> String in
             let words = part.drop { $0 == " " }.split(separator: "=", maxSplits: 1).map(String.init)
@@ -102,7 +107,7 @@ extension NameCatalog {
 
     private var factors: [Factor] { design.factors.filter { $0.kind != .model } }
 
-    /// A plan's `steps` may be a pipeline's `num_inference_steps`.
+    /// Returns the factor that a name stands for. For example, a plan's `steps` may be a pipeline's `num_inference_steps`.
     private func factor(named name: String) -> String? {
         // All of ConsistI2V's components have a column, even one that is always on.
         let components = LevelColumn.all(variants, design).filter(\.isComponent).map(\.title)
@@ -115,7 +120,7 @@ extension NameCatalog {
         factors.filter { $0.name == factor }.flatMap(\.levels).map(\.name)
     }
 
-    /// - Parameter name: `LEVEL` or `FACTOR=LEVEL`.
+    /// Returns the levels of the given factors that match a name of the form `LEVEL` or `FACTOR=LEVEL`.
     private func levels(named name: String, of factors: [Factor]) -> [Named] {
         let words = name.split(separator: "=", maxSplits: 1).map(String.init)
         return factors.compactMap { factor in
@@ -126,7 +131,8 @@ extension NameCatalog {
         }
     }
 
-    /// Exact names come first, because `1` is also the first variant.
+    /// Returns everything that a name can stand for. Exact names take precedence, because `1` is also the number of the first
+    /// variant.
     private func things(named name: String) -> [Named] {
         let titled = variants.withShortTitles
         func named(_ ids: [String?]) -> [Named] {
@@ -152,6 +158,7 @@ extension NameCatalog {
         return described.count == 1 ? named(described) : []
     }
 
+    /// Returns the place in a `Choice` that holds the new name of a thing.
     private func newName(of thing: Named) -> WritableKeyPath<Choice, String?> {
         switch thing {
         case .variant(let variant): \.selection.names.variants[variant.id]
@@ -164,6 +171,8 @@ extension NameCatalog {
         }
     }
 
+    /// Returns the texts under which tables may print a name.
+    ///
     /// It also records them as new names. A table then prints these, instead of a symbol or only the levels.
     private func printedNames(of name: String, in choice: inout Choice) -> [String] {
         var printed = [name]
@@ -183,7 +192,8 @@ extension NameCatalog {
         return printed
     }
 
-    /// Both sides of `NAME=VALUE` may contain `=`, so the longest known name counts.
+    /// Splits an entry into a known name and its text. Both sides of `NAME=VALUE` may contain `=`, so the longest known name
+    /// counts.
     private func read(
         _ entry: ExcerptRequest.Renaming, option: String, example: String, also given: [String] = []
     ) throws -> Assignment {

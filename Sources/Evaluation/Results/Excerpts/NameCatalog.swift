@@ -6,17 +6,21 @@ import Reports
 import Store
 import StoredWork
 
-/// The names that a selection can use. They are the same before an experiment has run and after it.
+/// The names of the test sets, variants, metrics and categories that a request for a table or a figure can use.
+///
+/// A catalog is built from reports, or from plans before they have run. The names are the same in both cases, so that mistakes
+/// are found early.
 package struct NameCatalog {
+    /// The names that belong to one test set.
     package struct TestSet {
-        /// As the plan and `--suite` call it.
+        /// The name by which the plan and `--suite` refer to it.
         package var name: String
-        /// Of the dataset, such as `ucf-101`.
+        /// The id of the dataset, such as `ucf-101`.
         var id: String
         var variants: [Variant]
         var metrics: [MetricInfo]
         var categories: [String]
-        /// nil if they are not known yet.
+        /// The names of the samples. It is nil if they are not known yet.
         var samples: [String]?
         /// Ids of the distribution metrics. The columns of a report do not tell them.
         private let setMetrics: Set<String>
@@ -36,7 +40,8 @@ package struct NameCatalog {
             samples = report.content.scores.map(\.video.sample).uniqued()
         }
 
-        /// - Parameter knowsSamples: false for a dry run, in which a dataset may be missing.
+        /// Takes the names from a plan that has not run yet. `knowsSamples` is false for a dry run, in which a dataset may be
+        /// missing.
         package init(_ plan: RunPlan, _ records: [SampleRecord], knowsSamples: Bool) {
             categories = records.map(\.category).uniqued()
             name = plan.testSetName
@@ -57,6 +62,7 @@ package struct NameCatalog {
             }
         }
 
+        /// Summarises the selected results, so that `ExcerptRegistry` can tell which tables and figures they allow.
         fileprivate func outline(for request: ExcerptRequest, _ choice: Choice, withPublished: Bool)
             -> ResultOutline
         {
@@ -84,15 +90,15 @@ package struct NameCatalog {
         }
     }
 
-    /// What the names of a request stand for.
+    /// A request whose names have been resolved to test sets, variants, metrics and categories.
     package struct Choice {
         /// The names of the test sets, in their order.
         package var testSets: [String]
         package var newTestSetNames: [String: String] = [:]
         package var selection = Selection()
-        /// nil for all.
+        /// The selected categories. It is nil if all are shown.
         var categories: [String]?
-        /// By the name of the test set.
+        /// The rows quoted from other papers, by the name of the test set.
         var quoted: [String: [QuotedRow]] = [:]
         var latex: LaTeXForms
         var warnings: [String] = []
@@ -110,7 +116,8 @@ package struct NameCatalog {
         design = Design(variants)
     }
 
-    /// Variants, metrics and test sets can be selected by their usual names or by their new ones.
+    /// Resolves the names of a request. Variants, metrics and test sets can be selected by their usual names or by their new
+    /// ones.
     ///
     /// - Throws: `RunnerError.unknown` with the nearest names.
     package func resolve(_ request: ExcerptRequest) throws -> Choice {
@@ -170,7 +177,7 @@ package struct NameCatalog {
         return choice
     }
 
-    /// Test sets that have none of the categories are not shown.
+    /// Limits a choice to some categories. Test sets that have none of them are not shown.
     private func chooseCategories(_ names: [String], in choice: inout Choice) throws {
         let chosen = testSets.filter { choice.testSets.contains($0.name) }
         let known = chosen.flatMap(\.categories).uniqued()
@@ -196,9 +203,9 @@ package struct NameCatalog {
         )
     }
 
-    /// Finds what it can before there are results: unknown names, and figures that need a choice among test sets.
+    /// Finds the mistakes that show before there are results: unknown names, and figures that need a choice among test sets.
     ///
-    /// - Parameter withPublished: false if nobody has asked for the published tables.
+    /// `withPublished` is false if nobody has asked for the published tables.
     package func check(_ request: ExcerptRequest, withPublished: Bool = true) throws {
         let choice = try resolve(request)
         try checkSubject(of: request, in: choice, withPublished: withPublished)
@@ -220,7 +227,7 @@ package struct NameCatalog {
         }
     }
 
-    /// - Throws: `RunnerError` unless the registry has the table or the figure, and some chosen test set can have it.
+    /// Checks that the requested table or figure exists, and that some chosen test set can have it.
     private func checkSubject(of request: ExcerptRequest, in choice: Choice, withPublished: Bool) throws {
         let subject = self.subject(of: request)
         // The beginning of a chart's name is enough.
@@ -275,7 +282,7 @@ package struct NameCatalog {
             advice: "Choose it with --suite, or with `test_sets:` in a plan.")
     }
 
-    /// Commas separate names, unless they belong to one.
+    /// Splits a text at its commas, unless they are part of one name.
     static func items(of text: String, where isName: (String) -> Bool) -> [String] {
         guard !isName(text) else { return [text] }
         // `cfg=7.5,steps=99` describes one variant, even if there is none.
@@ -289,7 +296,7 @@ package struct NameCatalog {
             ? pieces : [text]
     }
 
-    /// - Parameter newNames: by id.
+    /// Turns lists of names into ids. A name that `lookUp` does not know is searched among `newNames`, whose keys are ids.
     private func ids(
         _ texts: [String], kind: String, known: [String], newNames: [String: String],
         _ lookUp: (String) -> [String]
@@ -314,14 +321,15 @@ package struct NameCatalog {
         return variants.withShortTitles.map(\.title).spelt(like: name).flatMap { variants.called($0)?.id }
     }
 
-    /// A model stands for all its variants, and levels for all variants that have them.
+    /// Returns the ids of the variants that a name selects. A model stands for all its variants, and levels for all variants
+    /// that have them.
     private func variants(named name: String) -> [String] {
         if let id = variant(named: name) { return [id] }
         let ofModel = design.variants.filter { $0.model == name }.map(\.id)
         return ofModel.isEmpty ? variants(describedBy: name).map(\.id) : ofModel
     }
 
-    /// As `score --metrics` reads it, or by its title.
+    /// Returns the ids of the metrics that a name selects. It is read as `score --metrics` reads it, or else as a title.
     func metrics(named name: String) -> [String] {
         let spelling = name.lowercased()
         let ids = metrics.map(\.id)

@@ -5,10 +5,10 @@ import StoredWork
 /// A row from another paper, as a plan or `--quote` gives it.
 package struct Quotation: Sendable {
     package var name: String
-    /// By `METRIC` or `SUITE/METRIC`; nil for the bundled published results.
+    /// The quoted numbers, by `METRIC` or `SUITE/METRIC`. It is nil if they are taken from the built-in published results.
     package var values: [String: String]?
 
-    /// Stands for the values of the bundled results.
+    /// The word that stands for the values of the built-in published results.
     package static let published = "published"
 
     package init(_ name: String, values: [String: String]?) {
@@ -16,7 +16,7 @@ package struct Quotation: Sendable {
         self.values = values
     }
 
-    /// - Parameter argument: `NAME:METRIC=VALUE,…` or `NAME:published`.
+    /// Parses an argument of `--quote`, which is `NAME:METRIC=VALUE,…` or `NAME:published`.
     package init(argument: String) throws {
         let malformed = RunnerError.option(
             "--quote", expected: "NAME:METRIC=VALUE,… with each metric once, or NAME:published",
@@ -70,7 +70,7 @@ extension NameCatalog {
         }
     }
 
-    /// By the name of the test set.
+    /// Returns the rows of the built-in published results that have the quotation's name, by the name of the test set.
     private func publishedRows(of quotation: Quotation) throws -> [String: QuotedRow] {
         var rows: [String: QuotedRow] = [:]
         var known: [String] = []
@@ -118,9 +118,10 @@ extension NameCatalog {
     }
 }
 
+/// The column of a table that a quoted value belongs in.
 private struct QuotedColumn {
     var testSet: String
-    /// nil for the seconds per video.
+    /// The column's metric. It is nil for the column of seconds per video.
     var metric: MetricInfo?
 
     var id: String { metric?.id ?? QuotedRow.seconds }

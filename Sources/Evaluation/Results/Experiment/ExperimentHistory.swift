@@ -5,15 +5,16 @@ import Store
 
 /// The experiments of a results folder, and what has changed from each to the next.
 package struct ExperimentHistory {
+    /// One experiment, with its changes since the one before it.
     package struct Step {
         package var results: ExperimentResults
         package var number: Int64
         /// Test sets that were added or removed.
         package var testSetChanges: [RunChange] = []
-        /// By run: how it differs from the run that its test set had before.
+        /// How each run differs from the previous run of its test set, by the id of the run.
         package var changes: [Int64: [RunChange]] = [:]
 
-        /// Each change once, after the names of its test sets unless all have it.
+        /// All changes, each listed once. A change that only some test sets have begins with their names.
         package var allChanges: [RunChange] {
             let runs = results.runs.filter { $0.status != .outdated }
             return testSetChanges
@@ -25,10 +26,10 @@ package struct ExperimentHistory {
         }
     }
 
-    /// Oldest first.
+    /// The experiments, oldest first.
     package var steps: [Step] = []
 
-    /// - Parameter folder: the results folder; nil for that of the store.
+    /// Reads the history from a database. Without `folder`, the results folder is the one that contains the database.
     package init(of store: Store, folder: URL? = nil) throws {
         for (number, results) in try ExperimentResults.all(in: store, folder: folder) {
             var step = Step(results: results, number: number)
@@ -45,14 +46,15 @@ package struct ExperimentHistory {
         }
     }
 
-    /// The experiment that owns a run; nil if none does.
+    /// Returns the last experiment in which a run is not outdated, or nil if there is none.
     package func step(of run: Int64) -> Step? {
         steps.last { $0.results.runs.contains { $0.id == run && $0.status != .outdated } }
     }
 }
 
 extension ExperimentResults.Run {
-    /// What was measured differently, then what is judged differently.
+    /// Returns the differences from an earlier run: first those in the measurements, then those in the settings of the
+    /// analysis.
     package func changes(since old: Self) throws -> [RunChange] {
         guard id != old.id || store.path != old.store.path else { return [] }
         var inputs = try RunInputs(plan, in: store)

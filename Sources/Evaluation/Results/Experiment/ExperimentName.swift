@@ -4,10 +4,12 @@ import Store
 
 /// Names results in the form that commands take and the manual teaches.
 package enum ExperimentName {
-    /// `runs/demo@2`, or `runs/plan/outdoor@2` for one of several test sets.
+    /// Returns the name of a run, such as `runs/demo@2`, or `runs/plan/outdoor@2` for one of several test sets.
     ///
     /// - Parameters:
-    ///   - experiment: one that has the run. A run of some variants may be part of none, and is then named by its own number.
+    ///   - run: the run's id.
+    ///   - experiment: an experiment that has the run. A run of some variants may be part of none, and is then named by its own
+    ///     number.
     ///   - folder: the results folder, or the file of a database that has a name of its own.
     package static func of(run: Int64, in experiment: ExperimentRecord?, at folder: String) -> String {
         guard let experiment else { return "\(folder):\(run)" }
@@ -18,7 +20,7 @@ package enum ExperimentName {
         return "\(folder)/\(SweepDocument.folder(ofTestSet: testSet))@\(experiment.id)"
     }
 
-    /// The same for the run's own experiment.
+    /// Returns the name of a run within its own experiment.
     package static func of(run: Int64, in store: Store) throws -> String {
         let ending = "/store.sqlite"
         let folder = store.path.hasSuffix(ending) ? String(store.path.dropLast(ending.count)) : store.path

@@ -6,6 +6,7 @@ import Samples
 import Store
 import StoredWork
 
+/// Prepares the shortening of paths for exports, from what the runs have recorded about their projects and inputs.
 extension ShortPaths {
     /// Tells the inputs of all these runs apart, so that an export calls each of them by one name.
     package init(of runs: [ExperimentResults.Run]) throws {
@@ -39,7 +40,7 @@ extension ShortPaths {
 }
 
 extension RunPlan {
-    /// Where its command was given, and where that folder is if the project has moved.
+    /// Returns the folder in which the run's command was given, and where that folder may be now if the project has moved.
     func projectFolders(in store: Store) -> [String] {
         guard let directory else { return [] }
         return [directory] + store.pathsAfterMove(of: directory)

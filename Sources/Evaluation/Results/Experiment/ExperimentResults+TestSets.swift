@@ -8,7 +8,7 @@ import StoredWork
 
 // Tells the test sets of several experiments apart, so that a report never pairs unrelated clips.
 extension [ExperimentResults] {
-    /// The runs that have one test set.
+    /// A test set, with the experiments that have a run of it.
     private struct RunsOfTestSet {
         var name: String
         var samples: SampleIdentities
@@ -16,7 +16,7 @@ extension [ExperimentResults] {
         var experiments: [Int]
     }
 
-    /// The same results, in which test sets that share only their name are called after their results folders.
+    /// Returns the same results, in which test sets that share only their name are called after their results folders.
     ///
     /// For example, `x/test` and `y/test` are both `test`, and both may have a clip `001.mp4`.
     package func withNamesakesApart() throws -> [ExperimentResults] {
@@ -62,7 +62,7 @@ extension [ExperimentResults] {
             "made with other code or weights than on \(firstRuns[0].name): \(changes.summary)")
     }
 
-    /// The commands of the experiments, a line for each.
+    /// Returns the commands of the experiments, one on each line.
     package func commands() throws -> String {
         let commands = map { $0.experiment?.command ?? $0.runs[0].plan.command }
         return commands.uniqued().joined(separator: "\n")
@@ -88,7 +88,7 @@ extension ExperimentResults.Run {
     }
 }
 
-/// What recognises the samples of a run in another run of the same test set.
+/// The keys by which the samples of a run are recognised in another run of the same test set.
 private struct SampleIdentities {
     private struct Key: Hashable {
         var id: String

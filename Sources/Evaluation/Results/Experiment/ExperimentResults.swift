@@ -5,18 +5,19 @@ import Reports
 import Store
 import StoredWork
 
-/// The test sets and runs of an experiment, or one of them. Every command reads results through this type.
+/// The test sets and runs of an experiment, or a single one of its runs. Every command reads results through this type.
 package struct ExperimentResults: Sendable {
+    /// One run, with its status and the folders of its report.
     package struct Run: Sendable {
         package let store: Store
         package let id: Int64
         let record: RunRecord
         @Boxed package var plan: RunPlan
-        /// What its test set is called.
+        /// The name of its test set.
         package var name: String
         /// Whether it is a test set of a sweep.
         package let isOfSweep: Bool
-        /// A run that was asked for by its number is current once it has ended.
+        /// Its status in the experiment that is read. A run that was asked for by its number is current once it has ended.
         package var status: TestSetStatus
         /// Its status in the folder's last experiment; nil if it is read as part of an earlier one.
         /// An outdated run that is named by its number is a valid baseline, but must not pass the gate itself.
@@ -37,9 +38,10 @@ package struct ExperimentResults: Sendable {
         }
     }
 
+    /// A test set of the experiment, with its run.
     package struct TestSet: Sendable {
         package var name: String
-        /// nil if it has not been run yet.
+        /// Its run. It is nil if the test set has not been run yet.
         package var run: Run?
 
         package var status: TestSetStatus { run?.status ?? .notRun }
@@ -48,9 +50,9 @@ package struct ExperimentResults: Sendable {
     package let store: Store
     /// The results folder.
     package let folder: URL
-    /// nil for a single test set or run.
+    /// The experiment that is read. It is nil if only a single test set or run is read.
     package private(set) var experiment: ExperimentRecord?
-    /// In the order of the plan. At least one has a run.
+    /// The test sets in the order of the plan. At least one has a run.
     package var testSets: [TestSet] = []
     private let last: ExperimentRecord?
 
@@ -64,16 +66,19 @@ package struct ExperimentResults: Sendable {
         last = try store.lastExperiment(in: folder) ?? store.lastExperiment()
     }
 
+    /// Reads an experiment from a database.
+    ///
     /// - Parameters:
-    ///   - folder: nil for that of the store.
-    ///   - experiment: nil for the last one of that folder.
-    /// - Throws: `RunnerError.option` for a store without results.
+    ///   - store: the database.
+    ///   - folder: the results folder, or nil for the folder that contains the database.
+    ///   - experiment: the experiment, or nil for the last one of that folder.
+    /// - Throws: `RunnerError.option` for a database without results.
     package init(in store: Store, folder: URL? = nil, experiment: ExperimentRecord? = nil) throws {
         try self.init(store, folder)
         try read(experiment)
     }
 
-    /// Every experiment of a store with its number, oldest first.
+    /// Returns every experiment of a database with its number, oldest first.
     static func all(in store: Store, folder: URL?) throws -> [(number: Int64, results: ExperimentResults)] {
         let empty = try ExperimentResults(store, folder)
         return try store.experiments().map { experiment in
@@ -106,14 +111,18 @@ package struct ExperimentResults: Sendable {
         }
     }
 
-    /// A single run. Throws: `StoreError.noSuchRun`.
+    /// Reads a single run.
+    ///
+    /// - Throws: `StoreError.noSuchRun`.
     package init(in store: Store, folder: URL? = nil, run id: Int64) throws {
         try self.init(store, folder)
         let run = try run(id, status: nil)
         testSets = [TestSet(name: run.name, run: run)]
     }
 
-    /// The test set whose report is in a subfolder; nil if there has never been one. A test set that the plan has lost is outdated.
+    /// Reads the test set whose report is in a subfolder. Returns nil if there has never been one.
+    ///
+    /// A test set that is no longer in the plan is outdated.
     package init?(in store: Store, folder: URL, subfolder: String) throws {
         try self.init(store, folder)
         let known = try store.lastRunsOfTestSets()
@@ -141,9 +150,10 @@ package struct ExperimentResults: Sendable {
             destination: statusToday != nil ? usual : Self.folder(ofEarlierRun: id, in: folder))
     }
 
-    /// The only test set of an experiment has its report in the results folder, and several have a subfolder each.
+    /// Returns the folder for the report of a test set.
     ///
-    /// - Parameter name: nil outside of a sweep.
+    /// The only test set of an experiment has its report in the results folder, and several have a subfolder each. `name` is
+    /// nil outside of a sweep.
     package static func folder(ofTestSet name: String?, among count: Int, in results: URL) -> URL {
         guard let name, count > 1 else { return results }
         return subfolder(ofTestSet: name, in: results)
@@ -153,13 +163,15 @@ package struct ExperimentResults: Sendable {
         results.appendingPathComponent(SweepDocument.folder(ofTestSet: name), isDirectory: true)
     }
 
-    /// Where the last report of a test set is. The number of test sets may have changed since it was written.
+    /// Returns the folder that has the last report of a test set. The number of test sets may have changed since it was
+    /// written.
     static func home(ofTestSet name: String?, in results: URL) -> URL {
         guard let subfolder = name.map({ subfolder(ofTestSet: $0, in: results) }) else { return results }
         return ReportFolder(subfolder).hasReport ? subfolder : results
     }
 
-    /// Where the report of a test set may be. Earlier versions used the test set's name as it is.
+    /// Returns the names of the subfolders in which the report of a test set may be. Earlier versions used the test set's name
+    /// unchanged.
     static func subfolders(ofTestSet name: String) -> [String] {
         [name, SweepDocument.folder(ofTestSet: name)]
     }
@@ -177,7 +189,8 @@ extension ExperimentResults {
     package var isOneTestSetOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
     package var isLastExperiment: Bool { experiment != nil && experiment?.id == last?.id }
 
-    /// The run that stands for a sweep where only one can: that of the test set that the last command ended with.
+    /// The run that represents a sweep where only one run can be named. It belongs to the test set that the last command ended
+    /// with.
     package var leadingRun: Run {
         let worked = testSets[...(experiment?.lastTestSet ?? 0)].compactMap(\.run)
         return worked.last { $0.status != .outdated } ?? runs[0]
@@ -189,15 +202,15 @@ extension ExperimentResults {
         return folder.appendingPathComponent("\(Self.history)/experiment-\(experiment.id)", isDirectory: true)
     }
 
-    /// Sweeps of some earlier versions do not have the plan's name. Their folder usually has it.
+    /// The title of a sweep's page. Some earlier versions did not record the plan's name, but the folder usually has it.
     package var title: String { "Sweep \(experiment?.name ?? folder.standardizedFileURL.lastPathComponent)" }
 
-    /// `A (current), B (outdated)`
+    /// The test sets with their statuses, such as `A (current), B (outdated)`.
     package var statusText: String {
         testSets.map { "\($0.name) (\($0.status.label))" }.joined(separator: ", ")
     }
 
-    /// By the name of a test set: the table of the paper that it fills.
+    /// The number of the paper's table that each test set fills, by the name of the test set.
     package var paperTables: [String: Int] {
         var tables: [String: Int] = [:]
         for testSet in experiment?.testSets ?? [] { tables[testSet.name ?? ""] = testSet.paperTable }

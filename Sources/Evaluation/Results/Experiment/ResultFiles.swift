@@ -8,6 +8,9 @@ import Store
 import StoredWork
 
 /// Keeps the reports in a results folder in agreement with the last experiment of its database.
+///
+/// Each report's folder records a subject: a text that identifies the results that the report shows. A report whose subject no
+/// longer matches is superseded, and is removed or written again.
 package final class ResultFiles {
     private typealias Group = ReportFolder.Group
 
@@ -27,7 +30,7 @@ package final class ResultFiles {
     private static let tableMark =
         "Outdated: the experiment of this folder has changed since this table was written."
 
-    /// What goes with a superseded report. Its pictures stay, for the next report to reuse.
+    /// The groups of files that are removed with a superseded report. Its pictures stay, for the next report to reuse.
     private static let groupsWithNumbers = Set(Group.allCases).subtracting(Group.pictures).subtracting([
         .paperTables, .videoTable,
     ])
@@ -43,12 +46,12 @@ package final class ResultFiles {
         self.note = note
     }
 
-    /// Where a results folder keeps a copy of a plan file.
+    /// Returns the path at which a results folder keeps a copy of a plan file.
     package static func copy(ofPlan text: String, in folder: URL) -> URL {
         folder.appendingPathComponent("plans/plan-\(SHA256.hex(of: text.utf8).prefix(12)).yaml")
     }
 
-    /// A report whose folder records another subject is superseded.
+    /// Returns the text that identifies a run's results. A report whose folder records another subject is superseded.
     static func subject(of run: StoredRun) throws -> String {
         try subject(of: run.record, run.status, testSetCount: run.testSetCount)
     }
@@ -70,18 +73,19 @@ package final class ResultFiles {
             separator: ", ")
     }
 
-    /// Removes or marks all that is superseded. This comes before the work, because a killed process cannot do it afterwards.
+    /// Removes or marks all superseded reports. This is done before the work starts, because a killed process cannot do it
+    /// afterwards.
     ///
     /// - Parameter pending: the test sets whose reports the command will write when their work is done.
     package func retire(pending: [String?]) throws {
-        // This comes before each test set, and reads the reports of all.
+        // This method is called before each test set and reads the reports of all, so it returns early if nothing has changed.
         let last = try store.lastExperiment(in: home)
         if let retiredFor, retiredFor.id == last?.id, retiredFor.testSets == last?.testSets { return }
         retiredFor = last
 
         let results = try ExperimentResults(in: store.withoutSecrets(), folder: home)
         let hasSubfolders = results.testSets.count > 1
-        // These may take their pictures from the places that are cleared next.
+        // These reports are renewed first, because they may take their pictures from the folders that are cleared next.
         for run in results.runs where hasSubfolders && !pending.contains(run.name) { try renew(run) }
         try removeLeftovers(beside: results)
         if hasSubfolders { try retire(home, unless: subject(of: results), results.statusText) }
@@ -120,7 +124,7 @@ package final class ResultFiles {
         try ReportFolder.update(url, replacing: groups, note: note) { _ in }
     }
 
-    /// Replaces a report with a page that says why there is none.
+    /// Replaces a report with a page that says why there is none, unless the report has the given subject.
     private func retire(_ url: URL, unless subject: String?, _ status: String) throws {
         let existing = ReportFolder(url)
         guard existing.hasReport, subject == nil || existing.subject != subject else { return }
@@ -144,7 +148,8 @@ package final class ResultFiles {
         }
     }
 
-    /// Links to an earlier report still lead to a page. A folder that has had none, and gets none, needs no explanation.
+    /// Writes a placeholder page, so that links to an earlier report still work. It is skipped if the folder had no report and
+    /// will get none.
     private func replacePages(in folder: ReportFolder, with page: Document) throws {
         guard writesReports || !folder.paths(in: .markdown).isEmpty else { return }
         try folder.write(page, formats: [.markdown, .html])
@@ -158,7 +163,7 @@ package final class ResultFiles {
         _ = try write(run.report(), to: run.destination, from: run.home)
     }
 
-    /// The report in a folder, if writing it again would give the same files.
+    /// Returns the report in a folder if writing it again would give the same files, and nil otherwise.
     package func unchangedReport(_ run: StoredRun, in url: URL) throws -> Report? {
         let folder = ReportFolder(url)
         guard folder.source == Self.source(of: run), folder.isIntact,
@@ -176,15 +181,16 @@ package final class ResultFiles {
         return report
     }
 
-    /// A hash of what decides the files of a report, beside what its `report.json` has.
+    /// Returns a hash of the program version and the videos' paths. They affect the files of a report, but are not compared
+    /// through `report.json`.
     private static func source(of run: StoredRun) -> String {
         let paths = run.runVideos.map { $0.file?.path ?? "" }
         return SHA256.hex(of: ([I2VBenchVersion.text] + paths).joined(separator: "\n").utf8)
     }
 
-    /// Writes the standard formats, and the exports that were asked for in this folder before.
+    /// Writes a run's report in the standard formats, and the exports that were asked for in this folder before.
     ///
-    /// - Parameter source: the folder of its earlier report, if that is another one.
+    /// `source` is the folder of its earlier report, if that is another folder.
     package func write(
         _ run: StoredRun, to folder: URL, from source: URL? = nil, inputs: ReportWriter.Inputs? = nil
     ) throws -> Report {
@@ -253,13 +259,13 @@ package final class ResultFiles {
     }
 }
 
-// Reports that are left out.
+// Handles the reports that `--no-report` postpones until `i2vbench report` is called.
 extension ResultFiles {
     private static func isPostponed(_ run: ExperimentResults.Run) -> Bool {
         PostponedReport.read(in: run.destination) != nil
     }
 
-    /// Keeps what `i2vbench report` cannot take from the database.
+    /// Saves what a later `i2vbench report` cannot take from the database, instead of writing the report.
     private func postpone(_ run: StoredRun, in url: URL, inputs: ReportWriter.Inputs?) throws -> Report {
         let built = ReportPages(try run.report(withPublished: withPublished))
         if let inputs { try ReportWriter.keep(inputs, of: run, for: built, in: url) }
@@ -280,6 +286,8 @@ extension ResultFiles {
         return run.isShown(by: written.provenance) && !written.pictures.isEmpty
     }
 
+    /// Replaces a report with a page that mentions `--no-report`.
+    ///
     /// `retire` is not enough: a run keeps its subject when it gains scores, as when failed videos are tried again.
     private func withdrawReport(in url: URL, subject: String, leaving postponed: PostponedReport?) throws {
         let page = Document([

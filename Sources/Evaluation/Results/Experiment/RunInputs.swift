@@ -10,6 +10,7 @@ import Workers
 
 /// The plan and the inputs of a run, to tell what has changed since another one.
 package struct RunInputs {
+    /// Identifies a video within a run.
     private struct Video: Hashable {
         var variantID: String
         var sample: String
@@ -18,7 +19,7 @@ package struct RunInputs {
 
     private var plan: RunPlan
     private var samples: [SampleRecord]
-    /// SHA-256 of the videos that came finished.
+    /// The SHA-256 of each video that the user supplied, as opposed to generated ones.
     private var videos: [Video: String] = [:]
     /// The source files of custom models and metrics, by the id of the variant or metric, where they are known.
     private var sources: [String: [SourceFile]] = [:]
@@ -28,7 +29,8 @@ package struct RunInputs {
         try readSamplesAndVideos(of: run, in: store)
     }
 
-    /// This leaves out the samples and videos, for a comparison with a run that has the same ones.
+    /// Reads only the plan and the source files. The samples and videos are left out, for a comparison with a run that has the
+    /// same ones.
     init(_ plan: RunPlan, in store: Store) throws {
         self.plan = plan
         samples = []
@@ -63,7 +65,7 @@ package struct RunInputs {
         }
     }
 
-    /// Without what another plan lacks because it has only some of the metrics, or selects variants.
+    /// Returns these inputs without what `part` lacks only because it selects some of the metrics or variants.
     package func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
         var inputs = self
         if selectsVariants {
@@ -102,7 +104,7 @@ package struct RunInputs {
             + optionChanges(since: old.plan)
     }
 
-    /// The names that one of two lists lacks.
+    /// Describes the names that were added to a list, and those that were removed from it.
     static func changes(in kind: RunChange.Kind, from old: [String], to new: [String]) -> [RunChange] {
         let common = Set(old).intersection(new)
         let added = new.filter { !common.contains($0) }
@@ -120,6 +122,7 @@ package struct RunInputs {
         return changes
     }
 
+    /// Describes a changed value as `NAME OLD → NEW`. The result is empty if the values are equal.
     static func change(_ kind: RunChange.Kind, _ name: String, _ old: String?, _ new: String?)
         -> [RunChange]
     {
@@ -127,7 +130,10 @@ package struct RunInputs {
         return [RunChange(kind, Secrets.maskingLinks(in: "\(name) \(old ?? "none") → \(new ?? "none")"))]
     }
 
-    /// The source files of a custom model or metric that have no version in common; nil if one side has not recorded them.
+    /// Describes the source files of a custom model or metric that have no version in common with the earlier run.
+    ///
+    /// Returns nil if either run has not recorded them. `user` and `oldUser` are the ids of the variant or metric in the two
+    /// runs.
     private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [RunChange]? {
         guard let before = old.sources[oldUser], let after = sources[user] else { return nil }
         // The file of an option is named with the option.
@@ -139,8 +145,9 @@ package struct RunInputs {
     }
 }
 
-// Variants.
+// Compares the variants of two runs.
 extension RunInputs {
+    /// A variant of the earlier run and its counterpart in the later one.
     private struct Pair {
         var old: Variant
         var new: Variant
@@ -217,6 +224,8 @@ extension RunInputs {
         return changes
     }
 
+    /// Describes the change of one option of a model. An option that names a file is described by the file's name, not by its
+    /// hash.
     private static func settingChanges(_ key: String, _ old: String?, _ new: String?, in pair: Pair)
         -> [RunChange]
     {
@@ -259,7 +268,7 @@ extension RunInputs {
     }
 }
 
-// Samples, metrics and options.
+// Compares the samples, metrics and options of two runs.
 extension RunInputs {
     /// The files that were added or edited, and the samples that were removed.
     package func differingFiles(since old: RunInputs) -> [String] {

@@ -6,9 +6,9 @@ import Store
 import StoredWork
 import Synchronization
 
-/// Draws what a reader looks at before trusting a number: input and four frames of a few videos.
+/// Draws a report's contact sheets: images with the input and four frames of a few videos, for a visual check of the numbers.
 struct ContactSheets {
-    /// Of a single run.
+    /// The videos and input images of a single run.
     let source: PictureSource
     /// Whether the sheets are drawn by a later command than the one that evaluated the run.
     var isLate = false
@@ -42,7 +42,8 @@ struct ContactSheets {
     /// The samples whose input images the sheets need.
     var shownSamples: [String] { (bySample() + byVariant()).map(\.sample) + samplesOfGrid }
 
-    /// A video may be gone by the time of a later command. The sheet then needs another name than the complete one.
+    /// Whether a video can appear on a sheet. Its file may be gone by the time of a later command. It is then left out, which
+    /// gives the sheet another name than the complete one.
     private func canBeShown(_ runVideo: RunVideo) -> Bool {
         guard let video = video(runVideo) else { return false }
         return !isLate || video.isUnchanged
@@ -51,13 +52,14 @@ struct ContactSheets {
     private func video(_ video: RunVideo) -> ShownVideo? { source.video(report.key(video)) }
     private func input(_ runVideo: RunVideo) -> ShownInput? { video(runVideo).flatMap(source.input) }
 
-    /// “demo weights” or the like, if that holds for all models. The image says it, since it may be seen without the report.
+    /// A label such as “demo weights”, if it holds for all models. It is printed on the image, which may be seen without the
+    /// report.
     private var commonWeights: String? {
         let labels = report.plan.variants.map(\.labelOfNamedWeights).uniqued()
         return labels.count == 1 ? labels[0] : nil
     }
 
-    /// A row's label. It names the weights only if the models differ in them.
+    /// Returns a row's label. It names the weights only if the models differ in them.
     private func named(_ name: String, _ video: RunVideo) -> String {
         guard commonWeights == nil, let weights = report.plan.variants[video.variantIndex].labelOfNamedWeights
         else {
@@ -110,7 +112,7 @@ struct ContactSheets {
         return ReportContent.Picture(path: path, title: title, caption: "Columns: \(columns).")
     }
 
-    /// Returns the sheet's path below the folder.
+    /// Draws a sheet unless its file exists, and returns its path below the folder.
     private func draw(
         _ name: String, _ videos: [RunVideo], _ naming: (RunVideo) -> String, _ sheet: () -> ContactSheet
     ) throws -> String {
@@ -127,7 +129,7 @@ struct ContactSheets {
         return path
     }
 
-    /// nil when the video's file cannot be read any more.
+    /// Reads some frames of a video. Returns nil if its file cannot be read any more.
     private func frames(of runVideo: RunVideo?, at numbers: (_ length: Int) -> [Int]) -> [RGBImage]? {
         guard let video = runVideo.flatMap(video) else { return nil }
         return try? video.frames(at: numbers(video.file.frames))
@@ -147,8 +149,9 @@ struct ContactSheets {
     }
 }
 
+/// Draws the sheet for a sweep over FrameInit's noise steps τ and stop frequency D₀.
 extension ContactSheets {
-    /// Samples that are shown for all settings.
+    /// The number of samples that get a grid sheet.
     private static let gridSamples = 2
 
     private func level(of name: String, _ variant: Variant) -> String? {
@@ -181,7 +184,8 @@ extension ContactSheets {
         return report.samples.uniqued(by: \.category).prefix(Self.gridSamples).map(\.id)
     }
 
-    /// A row for every number of noise steps, a column for every stop frequency, the middle and the last frame in each cell.
+    /// Draws the grid of one sample. It has a row for every number of noise steps and a column for every stop frequency, with
+    /// the middle and the last frame in each cell.
     private func gridSheet(_ sample: String, number: Int) throws -> ReportContent.Picture? {
         let variants = variantsOfGrid
         let videos = finished.filter { $0.sample == sample && variants.contains($0.variantIndex) }.filter(
@@ -220,7 +224,7 @@ extension ContactSheets {
                 "Rows: τ, steps of noise; columns: D₀, stop frequency; frames \(numbers) of each\(weights).")
     }
 
-    /// Middle and last.
+    /// Returns the numbers of the middle and the last frame.
     private static func gridFrames(_ frames: Int) -> [Int] { [max(0, frames / 2 - 1), frames - 1] }
 
     /// Stands for an image that is not there.

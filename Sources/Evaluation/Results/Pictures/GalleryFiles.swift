@@ -16,18 +16,21 @@ struct GalleryFiles {
     /// Whether the page gets copies of all videos, so that it can be sent with its folder.
     var bundles = false
 
-    /// Samples with input images and previews; others show what is there.
+    /// The largest number of samples for which input images are copied and previews are made. The others show only existing
+    /// files.
     static let sampleLimit = 256
     private static let videos = ExportRecord.videosFolder
 
     private var folder: URL { source.folder }
 
-    /// Every sample with its finished videos. Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
+    /// Returns the gallery of every sample with its finished videos.
+    ///
+    /// - Throws: `RunnerError.unwritable`, `MediaError.unwritable`.
     func gallery(_ previews: PreviewFiles) throws -> Gallery {
         try report.gallery(input: input) { try path($0, previews) }
     }
 
-    /// Says which videos a bundle lacks because their files are gone or have changed; nil if it has all.
+    /// Says which videos a bundle lacks because their files are gone or have changed. Returns nil if it has all.
     func missingVideos(beside previews: PreviewFiles) -> String? {
         let missing = report.runVideos.map(report.key).compactMap(source.video).filter { video in
             let copy = folder.appendingPathComponent(Self.copyName(of: video.file))
@@ -49,10 +52,11 @@ struct GalleryFiles {
         return PathKind(at: folder.appendingPathComponent(name).path) == .file ? name : nil
     }
 
-    /// The contact sheets of the run's own report, brought beside this one. They show video files as the run itself knew them,
-    /// so a report that is made from the store alone takes them over.
+    /// Copies the contact sheets of the run's own report beside this report, and returns them.
     ///
-    /// Throws: `RunnerError.unwritable`.
+    /// They show the video files as they were during the run, so a report that is made from the database alone reuses them.
+    ///
+    /// - Throws: `RunnerError.unwritable`.
     func earlierPictures(home: URL) throws -> [ReportContent.Picture] {
         guard let written = WrittenReport.read(in: home), report.isShown(by: written.provenance)
         else { return [] }
@@ -64,6 +68,8 @@ struct GalleryFiles {
         }
     }
 
+    /// Returns the path by which the page refers to a sample's input image. The image is copied if it is cropped or goes into a
+    /// bundle.
     private func input(_ sample: SampleRecord) throws -> String? {
         guard let input = source.input(of: sample) else { return nil }
         guard bundles || input.window != nil else { return reference(URL(fileURLWithPath: input.path)) }
@@ -75,6 +81,7 @@ struct GalleryFiles {
         return name
     }
 
+    /// Returns the path by which the page refers to a video: its preview, its copy in a bundle, or the original.
     private func path(_ runVideo: RunVideo, _ previews: PreviewFiles) throws -> String {
         guard let video = source.video(report.key(runVideo)), let file = runVideo.file else { return "" }
         // A bundle keeps the scored file beside its preview.
@@ -115,7 +122,8 @@ struct GalleryFiles {
         }
     }
 
-    /// A bundle of a damaged folder may have another video under the usual name. That file is neither shown nor replaced.
+    /// Returns the name for a video's copy. A bundle of a damaged folder may have another video under the usual name. That file
+    /// is neither shown nor replaced, and the copy is named after the full hash.
     private static func freeCopyName(of file: VideoFile, in folder: URL) -> String {
         let name = copyName(of: file)
         guard let found = try? FileHash.of(folder.appendingPathComponent(name).path), found != file.sha256
@@ -123,7 +131,7 @@ struct GalleryFiles {
         return name.replacing(file.sha256.prefix(16), with: file.sha256)
     }
 
-    /// A copy beside the page; the file's own place where it is gone.
+    /// Copies a file beside the page and returns the copy. Returns the original's path if the file is gone and has no copy.
     private func bundled(_ original: URL, as name: String) throws -> URL {
         let copy = folder.appendingPathComponent(name)
         let isLink = (try? FileManager.default.destinationOfSymbolicLink(atPath: copy.path)) != nil
@@ -142,7 +150,8 @@ struct GalleryFiles {
         return copy
     }
 
-    /// What follows the path of a video in those of its files: nothing, or a name such as `/001.png` in a folder of frames.
+    /// Returns the suffixes that lead from a video's path to its files: an empty one for a single file, or names such as
+    /// `/001.png` for a folder of frames.
     private static func files(of video: URL) throws -> [String] {
         guard PathKind(at: video.path) == .folder else { return [""] }
         let names = try FileManager.default.subpathsOfDirectory(atPath: video.resolvingSymlinksInPath().path)
@@ -151,7 +160,7 @@ struct GalleryFiles {
 
     private func exists(_ file: URL) -> Bool { FileManager.default.fileExists(atPath: file.path) }
 
-    /// The file as seen from the page, so that both can move together.
+    /// Returns a file's path relative to the page, so that both can move together.
     private func reference(_ file: URL) -> String {
         RelativePath.text(to: file.standardizedFileURL.path, from: folder.standardizedFileURL.path)
     }

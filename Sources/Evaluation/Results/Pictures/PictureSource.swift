@@ -12,7 +12,8 @@ import Tensor
 
 /// Finds the videos and input images of a report. Every picture and preview takes them from here, so all show what was scored.
 struct PictureSource {
-    /// Each with the folder of its own report, which has the input images, and pictures of videos that may be gone.
+    /// The runs, each with the folder of its own report. That folder has the input images, and pictures of videos that may be
+    /// gone.
     let runs: [(report: StoredRun, home: URL)]
     /// The folder of the report.
     let folder: URL
@@ -33,7 +34,7 @@ struct PictureSource {
         videosBySample = Dictionary(grouping: videos.values, by: \.key.sample)
     }
 
-    /// nil if exactly this sample, variant and seed has no file.
+    /// Returns the video of exactly this sample, variant and seed, or nil if it has no file.
     func video(_ key: ReportContent.VideoKey?) -> ShownVideo? { key.flatMap { videos[$0] } }
 
     /// The full path of a file in this report, or else in that of one of its runs.
@@ -45,7 +46,7 @@ struct PictureSource {
 
     /// Puts a picture into the report. It is drawn only if neither this report nor those of its runs have it.
     ///
-    /// - Parameter name: its path below the folder, which must follow from what it shows.
+    /// `name` is its path below the folder, and must be derived from what the picture shows.
     func provide(_ name: String, draw: (_ path: String) throws -> Void) throws {
         let path = folder.appendingPathComponent(name).path
         guard PathKind(at: path) != .file else { return }
@@ -78,13 +79,13 @@ struct PictureSource {
     }
 }
 
-// Input images. The database has only their hashes, so a report keeps copies.
+// Finds and copies input images. The database has only their hashes, so a report keeps copies.
 extension PictureSource {
     static let inputFolder = ExportRecord.inputsFolder
 
     private static func name(ofInput hash: String) -> String { "\(inputFolder)/\(hash.prefix(16)).png" }
 
-    /// nil if the video has none, or if no report has a copy.
+    /// Returns a video's input image, or nil if it has none or no report has a copy.
     func input(of video: ShownVideo) -> ShownInput? {
         video.inputHash.map(Self.name).flatMap(find).map { ShownInput(path: $0, window: video.inputWindow) }
     }
@@ -96,7 +97,7 @@ extension PictureSource {
         return ShownInput(path: path, window: windows.count == 1 ? windows.first : nil)
     }
 
-    /// How the names begin that the report's copies of images and videos can have.
+    /// The prefixes that the names of the report's copies of images and videos can have.
     var mediaNames: Set<Substring> {
         var names: [String?] = []
         for video in videos.values {
@@ -114,7 +115,7 @@ extension PictureSource {
             sample.imageHash.map { (sample: sample.sample, name: Self.name(ofInput: $0)) }
         }.uniqued(by: \.name).filter { find($0.name) == nil }[...]
         while !missing.isEmpty {
-            // Decoded one by one, so that a crash tells its file; compressed side by side.
+            // The images are decoded one by one, so that a crash identifies its file. They are compressed in parallel.
             let images = missing.prefix(Compute.current.threads).compactMap { sample, name in
                 (try? decoder.firstFrame(of: sample, in: resolved.testSet)).map { (image: $0, name: name) }
             }

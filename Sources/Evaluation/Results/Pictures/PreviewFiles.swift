@@ -9,7 +9,7 @@ import Store
 /// Limits the previews of one run in a report. It counts work rather than time, so that every machine writes the same files.
 package struct PreviewBudget {
     package var samples = GalleryFiles.sampleLimit
-    /// Of all frames of the original videos: about 300 videos with 81 frames of 832×480.
+    /// The limit on the pixels in all frames of the original videos. It allows about 300 videos with 81 frames of 832×480.
     package var pixels = 10_000_000_000
 
     static let unlimited = PreviewBudget(samples: .max, pixels: .max)
@@ -25,9 +25,9 @@ package struct PreviewFiles {
     /// The number of videos beyond the budget.
     private(set) var omitted = 0
 
-    /// Chooses whole samples, so that their videos can be compared.
+    /// Chooses the videos that get a preview. It takes whole samples, so that their videos can be compared.
     ///
-    /// - Parameter preferred: the samples that come first; the others follow in the run's order.
+    /// The samples in `preferred` come first, and the others follow in the run's order.
     init(of run: StoredRun, from source: PictureSource, budget: PreviewBudget, preferred: [String]) {
         self.source = source
         // An earlier preview also stands for a file that is gone, whose codec is unknown by now.

@@ -13,13 +13,13 @@ import StoredWork
 struct ShownVideo: Sendable {
     let key: ReportContent.VideoKey
     let path: String
-    /// With the length and rate of the scored frames.
+    /// The file, with the length and rate of the scored frames.
     let file: VideoFile
     let crop: FrameCrop?
     let reduction: FrameReduction?
     /// Gives the scored frames from those of the file.
     let view: FrameView
-    /// Of the scored frames.
+    /// The size of the scored frames.
     let size: ReferenceWindow.Size
     let prompt: String?
     let inputHash: String?
@@ -51,13 +51,15 @@ struct ShownVideo: Sendable {
 
     /// Identifies its frames.
     var id: String { crop == nil ? file.sha256 : SHA256.hex(of: "\(file.sha256) \(selectionText)".utf8) }
-    /// Empty if it has all of its file.
+    /// The crop and the reduction as text. It is empty if the whole file was scored.
     var selectionText: String {
         [crop?.description, reduction?.id].compactMap(\.self).joined(separator: " ")
     }
     var seconds: Double { Double(file.frames) / file.framesPerSecond }
     var isUnchanged: Bool { (try? FileHash.of(path)) == file.sha256 }
 
+    /// Runs a closure that decodes the file, after checking the file's hash.
+    ///
     /// - Throws: a `Reason` if the file is no longer the one that was scored, or has crashed the decoder.
     func decode<Result>(_ body: () throws -> Result) throws -> Result {
         let found = try FileHash.of(path)
@@ -67,9 +69,9 @@ struct ShownVideo: Sendable {
         return try decoder.decode(path, content: file.sha256, body)
     }
 
-    /// One image for each number.
+    /// Returns one image for each of the given numbers, which count the scored frames.
     ///
-    /// - Parameter resized: is applied to each frame at once, so that large frames do not pile up.
+    /// `resized` is applied to each frame at once, so that large frames do not pile up.
     func frames(at scoredNumbers: [Int], resized: (RGBImage) -> RGBImage = \.self) throws -> [RGBImage] {
         let numbers = scoredNumbers.map { reduction?.sourceFrame(of: $0) ?? $0 }
         func shown(_ frame: RGBImage) throws -> RGBImage { resized(try view.picture(of: frame, in: path)) }
@@ -85,7 +87,7 @@ struct ShownVideo: Sendable {
 }
 
 extension ShownVideo {
-    /// Whether browsers play the file. Of an MP4 file, only the header is read; one that is gone counts as playable.
+    /// Whether browsers play the file. Only the header of an MP4 file is read, and one that is gone counts as playable.
     var isPlayable: Bool {
         guard ["mp4", "m4v"].contains(file.ending), let header = movieHeader else { return file.hasWebEnding }
         guard let h264 = header.range(of: Data("avcC".utf8)) else {
@@ -116,15 +118,16 @@ extension VideoFile {
     var hasWebEnding: Bool { ["mp4", "m4v", "webm", "gif", "webp", "apng", "png"].contains(ending) }
 }
 
-/// An input image. On a test set of videos, it has the window of the sample's reference clip.
+/// An input image as a report shows it. On a test set of videos, it is cropped like the sample's reference clip.
 struct ShownInput: Sendable {
+    /// The part of the reference video that a model was shown, and the size that it was scaled to.
     struct Window: Hashable {
         var reference: ReferenceWindow
-        /// Of the real video after the user's crop, and of the clip.
+        /// The size of the reference video after the user's crop. `size` is that of the clip.
         var realSize: ReferenceWindow.Size
         var size: ReferenceWindow.Size
 
-        /// nil without a real video, and if neither the model nor its first frames have told what it was shown.
+        /// Returns nil if the sample has no reference video, or if it is unknown how the image was fitted to the model's size.
         init?(of video: RunVideo, in run: StoredRun, size: ReferenceWindow.Size) {
             guard let cuts = run.plan.hashed.cuts,
                 let real = cuts.sources[run.ownNames[video.sample] ?? video.sample]?.header,
@@ -137,7 +140,7 @@ struct ShownInput: Sendable {
         }
     }
 
-    /// Of the whole image's copy, which is named after its hash.
+    /// The path of the copy of the whole image, which is named after its hash.
     let path: String
     let window: Window?
 

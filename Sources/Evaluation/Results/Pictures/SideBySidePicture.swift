@@ -6,7 +6,8 @@ import Reports
 import Store
 
 extension JoinedReport {
-    /// The animated picture of some videos, without writing to a results folder; nil if none can be read any more.
+    /// Returns the animated GIF of some videos without writing to a results folder, or nil if none of them can be read any
+    /// more.
     package func animation(of videos: SideBySide) throws -> [UInt8]? {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
             "i2vbench-\(UUID().uuidString)")
@@ -20,7 +21,7 @@ extension JoinedReport {
 
 /// Draws the animated picture of a report's first page.
 struct SideBySidePicture {
-    /// What the videos of a sample were made from.
+    /// The image and the prompt that the videos of a sample were made from.
     private struct Input {
         var image: ShownInput?
         var prompt: String?
@@ -47,7 +48,7 @@ struct SideBySidePicture {
         return source.find(name) == nil ? nil : name
     }
 
-    /// One for each row, or for each column if these have the samples.
+    /// Returns the input of each row, or of each column if the samples are in columns.
     private func inputs(of videos: SideBySide) -> [Input] {
         let keys =
             videos.hasSamplesInColumns
@@ -79,8 +80,10 @@ struct SideBySidePicture {
         }
     }
 
-    /// The preview of a large video is faster to decode, and still twice as large as a tile. Small videos are magnified, which
-    /// would show their previews' compression.
+    /// Reads frames of a video at the size of a tile.
+    ///
+    /// A large video is read from its preview, which is faster to decode and still twice as large as a tile. Small videos are
+    /// magnified, which would show their previews' compression.
     private func tiles(of video: ShownVideo, at numbers: [Int], in grid: VideoGrid) throws -> [RGBImage] {
         guard max(video.size.width, video.size.height) > VideoPreview.longestSide,
             let preview = source.find(PreviewFiles.name(of: video))
@@ -89,7 +92,7 @@ struct SideBySidePicture {
         return numbers.compactMap { tiles[$0] }
     }
 
-    /// Writes nothing if no video can be read.
+    /// Writes the GIF. It writes nothing if no video can be read.
     private func draw(_ videos: SideBySide, _ rows: [[ShownVideo?]], _ inputs: [Input], to path: String)
         throws
     {

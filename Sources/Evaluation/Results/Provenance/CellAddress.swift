@@ -7,17 +7,17 @@ import StoredWork
 public struct CellAddress: Sendable, Hashable {
     /// Tables with addressable numbers. Any other name is the id of a published table.
     package enum TableName: String, Sendable, CaseIterable {
-        /// `SYSTEM/METRIC`
+        /// Its cells are addressed as `VARIANT/METRIC`.
         case summary
-        /// `SYSTEM/METRIC/CATEGORY`
+        /// Its cells are addressed as `VARIANT/METRIC/CATEGORY`.
         case categories
-        /// `SYSTEM/METRIC/SAMPLE`, with `/SEED` where there are several
+        /// Its cells are addressed as `VARIANT/METRIC/SAMPLE`, followed by `/SEED` if the sample has several videos.
         case videos
-        /// `SYSTEM/PART`, VBench-I2V's `i2v`, `quality` or `total`
+        /// Its cells are addressed as `VARIANT/PART`, where the part is VBench-I2V's `i2v`, `quality` or `total`.
         case totals
     }
 
-    /// What an address refers to.
+    /// The number that an address refers to.
     package enum Meaning: Sendable, Hashable {
         /// A mean over videos, or the value of a set.
         case mean(variantID: String, metric: String, category: String?)
@@ -29,16 +29,16 @@ public struct CellAddress: Sendable, Hashable {
     public var table: String
     public var cell: String
 
-    /// - Parameter text: `TABLE:CELL`. The cell may hold colons. nil without both.
+    /// Parses `TABLE:CELL`, where the cell may contain colons. Returns nil if either part is missing.
     public init?(_ text: String) {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[0].isEmpty, !parts[1].isEmpty else { return nil }
         (table, cell) = (String(parts[0]), String(parts[1]))
     }
 
-    /// The cells that a group of metrics stands for, such as `vbench`; this one for a single metric.
+    /// Returns an address for each metric if this one names a group such as `vbench`, and otherwise only this address.
     ///
-    /// Throws: `RunnerError.unknown` for a variant that the report does not have.
+    /// - Throws: `RunnerError.unknown` for a variant that the report does not have.
     func cells(in content: ReportContent) throws -> [CellAddress] {
         guard let known = TableName(rawValue: table), known != .totals else { return [self] }
         let (_, rest) = try Self.first(of: cell, kind: "model", content.variantNames)
@@ -93,8 +93,10 @@ public struct CellAddress: Sendable, Hashable {
         }
     }
 
-    /// Ids by the names that a metric goes by: its own, and those of `--metrics`. A name of several means the first, as `fvd`
-    /// that of TATS.
+    /// Returns pairs of a name and the id of the metric that it stands for. The names are the ids and the short names of
+    /// `--metrics`.
+    ///
+    /// A name of several metrics means the first one. For example, `fvd` means the FVD of TATS.
     private static func metrics(_ content: ReportContent) -> [(String, String)] {
         let ids = content.metrics.map(\.id)
         let short = Set(ids.flatMap { id in ["@", "_"].map { end in String(id.prefix { $0 != end }) } })
@@ -106,7 +108,7 @@ public struct CellAddress: Sendable, Hashable {
             }
     }
 
-    /// The longest known name that the text begins with, what it stands for, and what follows behind the slash.
+    /// Finds the longest known name that the text begins with. Returns its id, and the text that follows the next slash.
     private static func first(of text: String, kind: String, _ known: [(name: String, id: String)]) throws
         -> (id: String, rest: String)
     {

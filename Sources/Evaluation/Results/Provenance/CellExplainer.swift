@@ -14,9 +14,11 @@ import Workers
 public struct CellExplainer {
     private let run: StoredRun
     private let report: Report
-    /// The metrics of sets that can be computed again.
+    /// The distribution metrics that can be computed again.
     private let sets: [any SetMetric]
 
+    /// Reads a run from a database.
+    ///
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
     public init(store: Store, run: Int64) throws {
         try self.init(store: store, run: run, sets: MetricRegistry.sets + MetricRegistry.standIns)
@@ -28,7 +30,7 @@ public struct CellExplainer {
         self.sets = sets
     }
 
-    /// The explanation of a number: one of our own, a total of several, or one from a paper.
+    /// The explanation of a number: a measured value, a total of several, or a value from a paper.
     public enum Answer: Sendable {
         case measured(CellExplanation)
         case total(TotalExplanation)
@@ -37,14 +39,15 @@ public struct CellExplainer {
 
     /// Explains a number, or one for each metric of a group such as `vbench`.
     ///
-    /// Throws: as `explain`.
+    /// It throws the same errors as `explain`.
     public func explainAll(_ address: CellAddress, checksFiles: Bool = false) throws -> [Answer] {
         try address.cells(in: report.content).map { try explain($0, checksFiles: checksFiles) }
     }
 
-    /// - Parameter checksFiles: whether the videos' files are read and their hashes compared with the store's.
+    /// Explains the number at an address. With `checksFiles`, the videos' files are read and their hashes compared with the
+    /// database's.
     ///
-    /// Throws: `RunnerError.unknown` for a cell that the report does not have.
+    /// - Throws: `RunnerError.unknown` for a cell that the report does not have.
     public func explain(_ address: CellAddress, checksFiles: Bool = false) throws -> Answer {
         let meaning = try address.meaning(in: report.content)
         switch meaning {
@@ -93,7 +96,7 @@ public struct CellExplainer {
         }
         let group = report.aggregates.group(variantID: variantID, metric: metric, category: category)
         let isSet = report.content.set(variantID, metric) != nil
-        // In the report's order, so that the sum is the same to the last bit.
+        // The values are sorted into the report's order, so that the sum is the same to the last bit.
         let values = videos.sorted {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
         }.compactMap(\.value)
@@ -133,7 +136,8 @@ public struct CellExplainer {
             videos: videos)
     }
 
-    /// nil unless a distribution metric is shown for fewer videos than the model has.
+    /// Recomputes a distribution metric on the videos that all ranked models have. Returns nil unless the report shows it for
+    /// fewer videos than the model has.
     private func againOnSharedVideos(_ variantID: String, _ metric: String) throws -> (
         value: Double?, text: String
     )? {
@@ -150,7 +154,7 @@ public struct CellExplainer {
         )
     }
 
-    /// A number computed once more, with what it is made from; or why there is none.
+    /// Recomputes a mean or the value of a set. The text says what it was computed from, or why that is not possible.
     private func again(
         _ variantID: String, _ metric: String, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
@@ -225,7 +229,7 @@ extension CellExplainer {
             code: variant.kind == .generated ? try makers(of: videos) : nil, files: try files(of: label))
     }
 
-    /// A file is listed with each version that was declared harmless.
+    /// Returns the source files of a custom model. A file is listed with each version that was declared harmless.
     private func files(of variant: String) throws -> [WatchedFile]? {
         let key = run.plan.inputs.programs?.first { $0.user == variant }?.key
         guard let record = try key.flatMap(run.store.program) else { return nil }
@@ -235,6 +239,7 @@ extension CellExplainer {
         }
     }
 
+    /// Returns the versions of the program that generated the videos.
     private func makers(of videos: [CellExplanation.Video]) throws -> String {
         let (makers, files) = (try run.store.makers(run: run.record.id), Set(videos.map(\.sha256)))
         return run.runVideos.filter { $0.file.map { files.contains($0.sha256) } == true }

@@ -2,7 +2,7 @@ import Analysis
 import Planning
 import StoredWork
 
-/// Where a number comes from: its videos, what generated and measured them, and the version of the code.
+/// The origin of a number in a report: its videos, what generated and measured them, and the version of the code.
 public struct CellExplanation: Sendable, Codable, Equatable {
     /// A network's weights.
     package struct Weights: Sendable, Codable, Equatable {
@@ -47,7 +47,7 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var weights: [Weights]
         /// Versions of the program that generated the videos; nil for videos of others.
         package var code: String?
-        /// What a custom model consists of.
+        /// The source files of a custom model.
         package var files: [WatchedFile]?
 
         private enum CodingKeys: String, CodingKey {
@@ -97,7 +97,7 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         public var sample: String
         public var category: String
         public var seed: UInt64?
-        /// nil if the metric has no value, and for set metrics.
+        /// The video's score. It is nil if the metric has no value, and for distribution metrics.
         public var value: Double?
         /// Why there is no value.
         public var reason: String?
@@ -129,7 +129,7 @@ public struct CellExplanation: Sendable, Codable, Equatable {
     /// The recomputed value: a mean from the values of `videos`, or a set's value from stored features. nil for
     /// single videos, or if it cannot be recomputed.
     public var recomputed: Double?
-    /// What the value was recomputed from, or why not; nil for single videos.
+    /// A description of what the value was recomputed from, or of why it could not be. It is nil for single videos.
     public var recomputation: String?
     /// The result of the comparison; nil without `recomputed`.
     public var agreement: Agreement?
@@ -152,10 +152,10 @@ public struct CellExplanation: Sendable, Codable, Equatable {
 
 /// One of VBench-I2V's totals, with the dimensions that it is made from.
 public struct TotalExplanation: Sendable, Codable, Equatable {
-    /// `totals:SYSTEM/total`
+    /// The address of the total, such as `totals:VARIANT/total`.
     public var address: String
     package var variantID: String
-    /// nil where a dimension was not measured.
+    /// The total. It is nil if a dimension was not measured.
     public var value: Double?
     package var terms: [VBenchTotals.Term]
 
@@ -188,7 +188,9 @@ public struct PublishedCell: Sendable, Codable, Equatable {
         case table, row, column, printed, meant, citation, setting, notes
     }
 
-    /// Throws: `RunnerError.unknown` for a table that is not among those that come with the program.
+    /// Looks up a cell of a published table.
+    ///
+    /// - Throws: `RunnerError.unknown` for a table that is not built in.
     package init(
         table id: String, row: String, column: String, results: PublishedResults = .bundled
     ) throws {

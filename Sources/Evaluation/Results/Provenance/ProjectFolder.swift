@@ -6,12 +6,13 @@ import Planning
 import Store
 import StoredWork
 
-/// Where the command of a run has to be given today. Its project may have been moved or copied, with or without the results.
+/// The folder in which the command of a run has to be given today. Its project may have been moved or copied, with or without
+/// the results.
 struct ProjectFolder: Sendable {
     let path: String
     private let recorded: String
 
-    /// nil for a run that did not record its working directory.
+    /// Finds the folder. Returns nil for a run that did not record its working directory.
     init?(of plan: RunPlan, in store: Store) {
         guard let recorded = plan.directory else { return nil }
         self.recorded = recorded
@@ -24,7 +25,8 @@ struct ProjectFolder: Sendable {
             PathKind(at: $0) == .folder
         }
 
-        // The folder that has most of the files that the command names. `reproduce` checks their contents before any work.
+        // Choose the folder that has most of the files that the command names. `reproduce` checks their contents before any
+        // work.
         let names = Self.relativeNames(in: plan, below: recorded)
         let counts = candidates.map { folder in names.count { PathKind(at: "\(folder)/\($0)") != nil } }
         if let most = counts.max(), most > 0, let index = counts.firstIndex(of: most) {
@@ -48,7 +50,7 @@ struct ProjectFolder: Sendable {
         return ofCommand.map(String.init) + (plan.invocation.planValues ?? [])
     }
 
-    /// As the command names it; nil for a command that was given a test set.
+    /// Returns the plan file as the command names it, or nil if the command was given a test set instead.
     static func planFile(of plan: RunPlan) -> String? {
         guard plan.invocation.planText != nil, let input = plan.invocation.request?.operands.first,
             ["yaml", "yml"].contains(input.fileEnding)
@@ -72,7 +74,7 @@ struct ProjectFolder: Sendable {
         }
     }
 
-    /// A word or a plan with today's full paths for the files in the project.
+    /// Returns a text in which full paths into the recorded folder are replaced with paths into today's folder.
     func following(_ text: String) -> String {
         path == recorded || recorded == "/" ? text : text.replacing(recorded + "/", with: path + "/")
     }

@@ -94,13 +94,13 @@ package struct Reproduction: Sendable {
         row = variant
     }
 
-    /// Where the command has to be given; nil if that is unknown.
+    /// The folder in which the command has to be given. It is nil if that is unknown.
     package var directory: String? { project?.path }
 
     /// The recorded command, with another results folder.
     ///
     /// - Parameters:
-    ///   - folder: where the new run writes; the old one's store is left alone.
+    ///   - folder: where the new run writes. The old run's database is left alone.
     ///   - home: the old run's folder, which may have been moved with the imported models in it.
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
@@ -169,9 +169,9 @@ package struct Reproduction: Sendable {
         return command
     }
 
-    /// A file with the recorded plan; nil if the user's file still has it.
+    /// Returns the path of a file with the recorded plan, or nil if the user's file still has that plan.
     ///
-    /// - Parameter folders: results folders. If none has a copy, the last one gets it.
+    /// `folders` are results folders. If none of them has a copy, one is written to the last.
     private func planCopy(insteadOf name: String, in folders: [String]) throws -> String? {
         guard let recorded = plan.invocation.planText else { return nil }
         let text = project?.following(recorded) ?? recorded
@@ -203,11 +203,11 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     public struct Difference: Sendable, Codable, Equatable {
         package var variantID: String
         public var metric: String
-        /// nil for the value of a set.
+        /// The video's sample. It is nil for the value of a distribution metric.
         public var sample: String?
         public var seed: UInt64?
         public var expected: Double
-        /// nil if the new run has no value.
+        /// The value of the new run. It is nil if that run has none.
         public var found: Double?
 
         private enum CodingKeys: String, CodingKey {
@@ -231,11 +231,9 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     /// Whether every number is equal to the last bit.
     public var isIdentical: Bool { differences.isEmpty }
 
-    /// - Parameters:
-    ///   - metrics: the only columns to compare; nil for all.
-    ///   - row: the only row to compare; nil for all.
+    /// Compares two runs. If `metrics` or `row` is given, only those metrics or that variant are compared.
     ///
-    /// Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
+    /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
     public init(
         of run: Int64, in store: Store, against newRun: Int64, in newStore: Store, metrics: [String]? = nil,
         row: String? = nil
@@ -287,7 +285,7 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
         isSamePlan = isWhole && presentNames.isEmpty ? hashes[0] == hashes[1] : nil
     }
 
-    /// With the numbers of another test set.
+    /// Returns this comparison combined with that of another test set.
     package func adding(_ other: Self) -> Self {
         var both = self
         both.values += other.values

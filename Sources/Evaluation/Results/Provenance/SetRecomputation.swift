@@ -5,33 +5,36 @@ import Statistics
 import Store
 import StoredWork
 
-/// Computes the value of a metric of sets once more, from the features that the store holds.
+/// Computes the value of a distribution metric once more, from the features in the database.
 ///
-/// Neither weights nor videos are read, and nothing is written. What is computed from is first shown to be what the
-/// stored value was computed from, by its hash.
+/// Neither weights nor videos are read, and nothing is written. A hash first confirms that the inputs are the ones that the
+/// stored value was computed from.
 struct SetRecomputation {
     private let report: StoredRun
     private let metrics: [any SetMetric]
     private let sets: VideoSets
 
-    /// - Parameter metrics: those that this program computes.
+    /// `metrics` are the distribution metrics that this version of the program can compute.
     init(_ report: StoredRun, metrics: [any SetMetric]) {
         (self.report, self.metrics, sets) = (report, metrics, report.videoSets)
     }
 
+    /// The reason why a value cannot be recomputed.
     struct Obstacle: Error { var text: String }
 
-    /// What a stored value was computed from.
+    /// The metric and the features that a stored value was computed from.
     struct Inputs {
         var metric: any SetMetric
         var videos: StoredFeatureSet
         var reference: ReferenceSet?
-        /// Such as ` and 8 reference videos`.
+        /// The end of the description, such as ` and 8 reference videos`.
         var referenceText: String
         /// Earlier versions divided even the smallest sets into ten splits for an Inception Score.
         var hasTenSplits: Bool
     }
 
+    /// Recomputes a metric for one variant.
+    ///
     /// - Returns: the value, and what it was computed from in words.
     /// - Throws: `Obstacle`, `StoreError`, `StatisticsError`, `MetricError`.
     func value(of id: String, variantIndex: Int) throws -> (value: Double, source: String) {
@@ -44,6 +47,8 @@ struct SetRecomputation {
         )
     }
 
+    /// Collects the inputs of a stored value, and checks that they are unchanged.
+    ///
     /// - Throws: `Obstacle`, `StoreError`.
     func inputs(of id: String, variantIndex: Int) throws -> Inputs {
         guard let metric = metrics.first(where: { $0.descriptor.id == id }),
@@ -80,7 +85,7 @@ struct SetRecomputation {
         }
     }
 
-    /// What the set was compared with, and what it is in words.
+    /// Returns the reference that the set was compared with, and a description of it.
     private func reference(_ metric: any SetMetric, _ details: SetDetails) throws -> (
         ReferenceSet?, words: String
     ) {
@@ -103,7 +108,7 @@ struct SetRecomputation {
             }
             return videos(setVideos)
         case .statistics:
-            // The files, if they are still those that the run read.
+            // The files are used only if they are still the ones that the run read.
             let files = planned.files ?? []
             guard !files.isEmpty else {
                 throw Obstacle(text: "the experiment did not record the location of \(planned.title)")

@@ -20,14 +20,14 @@ struct FrameNotes {
 
     private let report: StoredRun
     private let videos: [Video]
-    /// The built-in metrics that have values.
+    /// The built-in metrics that have values in this run.
     private let metrics: [MetricDescriptor]
 
     private var facts: [ScoreFact] = []
 
     private var plan: RunPlan { report.plan }
 
-    /// FVD is said to miss most of a video from three times the frames that it reads.
+    /// The number of frames that FVD reads. A note warns about videos that are at least three times as long.
     private static let clipFrames = 16
 
     init(_ report: StoredRun) {
@@ -61,7 +61,7 @@ struct FrameNotes {
         return [.changing(custom, of: [], "\(custom.joined(separator: ", ")): \(fact)", brief: fact)]
     }
 
-    /// - Parameter text: follows the names of the videos in the note.
+    /// Makes a fact about some videos. Its note consists of their names, followed by `text`.
     private func fact(_ kind: ScoreFact.Kind, of videos: [Video], in metrics: [String]? = nil, _ text: String)
         -> ScoreFact
     {
@@ -72,9 +72,9 @@ struct FrameNotes {
     private static func subject(_ videos: [Video]) -> String { FrameNoteText.videos(videos.map(\.name)) }
 }
 
-// Frame rates.
+// The notes about frame rates.
 extension FrameNotes {
-    /// nil if it is only assumed.
+    /// Returns the frame rate that a video was scored at, or nil if the rate is only assumed.
     private func rate(of video: Video) -> Double? {
         let isKnown = !report.videosWithAssumedRate.contains(video.video.id)
         return video.selection.scoredRate ?? (isKnown ? video.file.framesPerSecond : nil)
@@ -157,7 +157,7 @@ extension FrameNotes {
     }
 }
 
-// What `--crop auto` has done.
+// The notes about what `--crop auto` has removed.
 extension FrameNotes {
     private var removedBars: [String] {
         guard plan.hashed.frames?.removesBars == true else { return [] }

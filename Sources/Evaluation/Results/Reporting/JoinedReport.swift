@@ -7,11 +7,12 @@ import Planning
 import Store
 import StoredWork
 
-/// The report of a run from the store alone, or one of several runs over the same samples, whatever each run calls them.
+/// The content of a report, read from databases alone. It covers one run, or several runs over the same samples, even if they
+/// name the samples differently.
 package struct JoinedReport {
-    /// Under the names of this report, each with the folder that it wrote its own report to.
+    /// The runs, with samples and variants named as in this report. Each has the folder that it wrote its own report to.
     let runs: [(report: StoredRun, home: URL)]
-    /// What the report says; a study that lies elsewhere can be added.
+    /// The content of the report. A caller can add a study that is stored elsewhere.
     package var content: ReportContent
     /// Reads the test set again; nil unless the command has a plan.
     package var resolvePlan: (() throws -> ResolvedPlan)?
@@ -22,8 +23,10 @@ package struct JoinedReport {
         content = try run.content(withPublished: withPublished, withPeople: withPeople)
     }
 
+    /// Joins several runs into one report.
+    ///
     /// - Parameters:
-    ///   - runs: each with the folder that it wrote its own report to.
+    ///   - runs: the runs, each with the folder that it wrote its own report to.
     ///   - withPublished: whether every published table with a metric of the runs stands beside their numbers.
     ///   - withPeople: whether the answers of a study of these runs are evaluated.
     /// - Returns: nil for runs over different samples.
@@ -117,7 +120,7 @@ extension JoinedReport {
     ///
     /// - Returns: how samples with different names were recognised; nil where there are none.
     private static func nameSamples(of runs: inout [StoredRun]) -> String? {
-        // Somebody's own files are one test set, whether their videos were generated, scored or rated.
+        // The user's own files are one test set, whether their videos were generated, scored or rated.
         if runs.allSatisfy(\.plan.testSet.areUserFiles) {
             for index in runs.indices { runs[index].plan.testSet.id = runs[0].plan.testSet.id }
         }
@@ -140,9 +143,9 @@ extension JoinedReport {
         return rule == .name ? nil : rule.text
     }
 
-    /// A key for each sample of each run, equal for equal samples; nil where the runs have none in common.
+    /// Returns a key for each sample of each run, equal for equal samples, or nil if the runs have no sample in common.
     private static func keys(of runs: [StoredRun]) -> (rule: SampleMatching.Rule, keys: [[String]])? {
-        // Only files that lie in folders have names that mean little.
+        // Samples are matched by more than their names only if all videos are the user's files, whose names mean little.
         guard runs.allSatisfy({ $0.plan.variants.allSatisfy { $0.kind == .imported } }) else {
             let names = runs.map { $0.samples.map(\.id) }
             let common = names.dropFirst().reduce(Set(names[0])) { $0.intersection($1) }

@@ -3,18 +3,19 @@ import Foundation
 import Reports
 import Store
 
-/// Stands in the folder of a report that was left out, and tells later commands what they would read in its `report.json`.
+/// A marker file in the folder of a report that `--no-report` has left out. It tells later commands what they would otherwise
+/// read in `report.json`.
 package struct PostponedReport: Codable {
     /// Leads to the run, also if its database is in another folder.
     package var provenance: ReportContent.Provenance
-    /// False for a run whose own report would have none, such as one that was interrupted.
+    /// Whether the report will have contact sheets. The report of an interrupted run has none, for example.
     var hasContactSheets: Bool
 
     private enum CodingKeys: String, CodingKey { case provenance, hasContactSheets }
 
     private static let fileName = ".i2vbench-postponed"
 
-    /// - Returns: nil unless the folder's report was left out.
+    /// Reads the marker in a folder. Returns nil unless the folder's report was left out.
     package static func read(in folder: URL) -> PostponedReport? {
         let file = folder.appendingPathComponent(fileName)
         return try? CanonicalJSON.value(Self.self, String(contentsOf: file, encoding: .utf8))
@@ -26,7 +27,7 @@ package struct PostponedReport: Codable {
         return postponed.hasContactSheets && run.isShown(by: postponed.provenance)
     }
 
-    /// The file is in the group of `report.json`, so writing that removes it.
+    /// Writes the marker. It is in the same group of files as `report.json`, so writing the report removes it.
     func write(to folder: ReportFolder) throws {
         try folder.writeIfChanged(CanonicalJSON.text(self), as: Self.fileName, in: .json)
     }

@@ -8,7 +8,7 @@ import StoredWork
 
 /// Writes the report of one test set, with its pictures and exports. Every command uses it.
 package struct ReportWriter {
-    /// What only the process that has evaluated a run has. Other reports reuse the pictures that were drawn from it.
+    /// The data that only the process that evaluated a run has. Later reports reuse the pictures that were drawn from it.
     package struct Inputs {
         var resolved: ResolvedPlan
         var decoded: ShownFrames?
@@ -22,18 +22,18 @@ package struct ReportWriter {
     package var formats: Set<ReportFormat>
     /// Whether the folder gets copies of the videos, so that it can be sent.
     package var bundles: Bool
-    /// A bundle has all previews, whatever this allows.
+    /// The limit on previews. A bundle gets all previews regardless.
     package var previewBudget = PreviewBudget()
     package var bold = Report.Bold.best
-    /// nil in a results folder, whose reports keep the full paths.
+    /// Shortens the paths in an export. It is nil in a results folder, whose reports keep the full paths.
     package var shortPaths: ShortPaths?
     /// Identifies the results, if this is a test set's own folder. Files in the other formats are then removed.
     var subject: String?
-    /// As in `ReportFolder`.
+    /// The hash that is recorded as `ReportFolder.source`.
     var source: String?
     /// Gives a bundle the summary that programs otherwise get from the database.
     package var summary: ((Report, _ runs: [StoredRun]) throws -> String)?
-    /// Is told what could not be written.
+    /// Receives a note about anything that could not be written.
     package var note: (Note) -> Void = { _ in }
 
     package static let summaryName = "bundle.json"
@@ -43,6 +43,8 @@ package struct ReportWriter {
         self.bundles = bundles
     }
 
+    /// Writes the report into a folder, and returns its pages.
+    ///
     /// - Throws: `ReportError`, `RunnerError.unwritable`, `MediaError.unwritable`.
     @discardableResult
     package func write(_ joined: JoinedReport, to url: URL, inputs: Inputs? = nil) throws -> ReportPages {
@@ -155,7 +157,7 @@ package struct ReportWriter {
         return gallery
     }
 
-    /// The commands of the runs, and the plan files as these commands read them.
+    /// Writes the commands of the runs, and the plan files as these commands read them.
     private func writePlans(of runs: [StoredRun], to folder: ReportFolder) throws {
         let commands = runs.map(\.plan.command)
         let lines = commands.joined(separator: "\n") + "\n"

@@ -4,11 +4,15 @@ import Metrics
 import Statistics
 import Tensor
 
-/// Prepares the values of one distribution metric for a comparison. If some videos have failed, or the ranked models differ in
-/// their numbers of seeds, they are evaluated again on equally many videos, with the reference reduced alike. Each value also gets
-/// its `SampleScores`.
+/// Makes the values of one distribution metric, such as FVD, comparable between models.
+///
+/// Such a value depends on the number of videos. If some videos have failed, or the ranked models differ in their numbers of
+/// seeds, the metric is evaluated again on equally many videos, with the reference reduced in the same way. For example, if
+/// model A has 100 videos and model B lacks 2 of them, both are evaluated on the 98 that they share.
+///
+/// A value with enough samples also gets its `SampleScores`, which the statistical tests use.
 package struct SharedSets {
-    /// A sample, as the report calls it, and a seed.
+    /// Identifies a video by its seed and by its sample's name in the report.
     package struct Video: Hashable {
         var sample: String
         var seed: Int
@@ -19,11 +23,11 @@ package struct SharedSets {
         }
     }
 
-    /// What a value was computed from.
+    /// The features that a value was computed from.
     package struct Features {
         var videos: any FeatureSet
         var reference: ReferenceSet?
-        /// For each reference video: a hash of its contents, and its sample if it has one.
+        /// A hash of the contents of each reference video, and its sample if it has one.
         var referenceVideos: [(content: String, sample: String?)]
 
         package init(
@@ -36,15 +40,15 @@ package struct SharedSets {
         }
     }
 
-    /// One model's set.
+    /// One model's videos, with its stored value of the metric.
     package struct Column {
         var value: ReportContent.SetValue
         var isRanked: Bool
-        /// In the order of `Features.videos`.
+        /// The videos, in the order of `Features.videos`.
         var videos: [Video]
-        /// Throws if the features are gone.
+        /// Loads the features. It throws if they are gone.
         var features: () throws -> Features
-        /// Returns the text that is stored under a key, or else that of the closure.
+        /// Returns the text that is cached under a key, or else computes it with the closure.
         var cached: (_ key: String, () throws -> String) throws -> String = { try $1() }
 
         package init(
@@ -58,15 +62,18 @@ package struct SharedSets {
         }
     }
 
-    /// A video of a set, and what pairs it with those of other sets.
+    /// A video, with the key that pairs it with the videos of other models.
+    ///
+    /// The key is usually the video itself. If the models differ in their numbers of seeds, its seed is the video's position
+    /// (0, 1, …) among the kept videos of its sample.
     private struct PairedVideo {
         var video: Video
         var key: Video
     }
 
-    /// What is computed for a column.
+    /// The newly computed values of one model.
     private struct Result: Codable {
-        /// nil if the column keeps its own value.
+        /// The value on the reduced set. It is nil if the model keeps its stored value.
         var value: SetValue?
         var pairing: String?
         var scores: SampleScores?
@@ -77,13 +84,13 @@ package struct SharedSets {
     private let metric: any SetMetric
     private let groups: [String: String]
 
-    /// - Parameter groups: the group of each sample that is not alone.
+    /// `groups` gives the group of each sample that is related to other samples.
     package init(_ metric: any SetMetric, groups: [String: String]) {
         self.metric = metric
         self.groups = groups
     }
 
-    /// In the order of the columns.
+    /// Returns the comparable value of each model, in the order of the columns.
     package func values(of columns: [Column]) throws -> [ReportContent.SetValue] {
         let seeds = Self.sharedSeedCount(of: columns)
         let videos = columns.map { Self.videos(of: $0, seeds: seeds, among: columns) }
@@ -100,7 +107,7 @@ package struct SharedSets {
 
             var value = column.value
             if var ownValue = result.value {
-                // These also say how the files were read.
+                // The stored cautions are kept, because they also say how the files were read.
                 ownValue.cautions = value.result.cautions
                 ownValue.blocks = ownValue.blocks ?? []
                 value.result = ownValue
@@ -111,7 +118,7 @@ package struct SharedSets {
         }
     }
 
-    /// The fewest seeds for a sample that a ranked model has; nil if all have equally many.
+    /// Returns the smallest number of seeds per sample among the ranked models, or nil if all have equally many.
     static func sharedSeedCount(of columns: [Column]) -> Int? {
         let counts = columns.filter(\.isRanked).compactMap {
             $0.videos.grouped(by: \.sample).map(\.count).max()
@@ -119,7 +126,9 @@ package struct SharedSets {
         return Set(counts).count > 1 ? counts.min() : nil
     }
 
-    /// A distance depends on the size of its set, so each sample keeps only so many seeds: first those that all ranked models have.
+    /// Returns a model's videos with at most `seeds` for each sample, because a distance depends on the size of its set.
+    ///
+    /// The seeds that all ranked models have are preferred.
     private static func videos(of column: Column, seeds: Int?, among columns: [Column]) -> [PairedVideo] {
         guard let seeds else { return column.videos.map { PairedVideo(video: $0, key: $0) } }
         let shared = common(columns.filter(\.isRanked).map { Set($0.videos) })
@@ -135,8 +144,8 @@ package struct SharedSets {
         sets.dropFirst().reduce(sets.first ?? []) { $0.intersection($1) }
     }
 
-    /// The ranked columns that share most of their videos. As in ranking, one that lacks more than a tenth takes none away from
-    /// the others.
+    /// Returns the positions of the ranked columns that share most of their videos. As in ranking, a model that lacks more than
+    /// a tenth is left out, so that it does not reduce the sets of the others.
     private static func columnsOfSimilarSize(_ keys: [Set<Video>], ranked: [Int]) -> [Int] {
         let sizes = ranked.map { keys[$0].count }.sorted()
         guard sizes.count > 1 else { return [] }
@@ -145,6 +154,8 @@ package struct SharedSets {
         return 2 * common(alike.map { keys[$0] }).count > usual ? alike : []
     }
 
+    /// Evaluates the metric on the given videos if the set is reduced, and computes the sample scores if there are enough
+    /// samples.
     private func result(of column: Column, on setVideos: [PairedVideo], isReduced: Bool) throws -> Result {
         let kept = setVideos.map(\.video)
         let samples = Set(kept.map(\.sample))
@@ -192,7 +203,7 @@ private struct SelectedVideos: FeatureSet {
     private let positions: [Int]
     private let samples: [String?]
 
-    /// - Parameter samples: of all videos.
+    /// Selects the videos at `positions`. `samples` has an entry for each video of `all`.
     init(_ all: any FeatureSet, _ positions: [Int], samples: [String?]) {
         self.all = all
         self.positions = positions

@@ -8,11 +8,11 @@ import Reports
 import Store
 import StoredWork
 
-/// Means and covariances of a run's videos as `.npz`, a file for each row and metric that compares with such: what
-/// `stats build` writes, made of the features in the store.
+/// Exports the mean and covariance of a run's features as `.npz` files, one for each variant and Fréchet metric.
 ///
-/// A file holds one set, so `mu` and `sigma` lie where pytorch-fid and clean-fid look for them, and names protocol,
-/// network, weights and whose videos they are; `--reference` takes it.
+/// The files are like those of `stats build`, but are made from the features in the database. Each holds one set, so `mu` and
+/// `sigma` are where pytorch-fid and clean-fid look for them. It also names the protocol, the network, the weights and the
+/// variant. `--reference` accepts such a file.
 package struct StatisticsFiles {
     /// A set whose features are not all there.
     package struct Gap: Sendable, Equatable, CustomStringConvertible {
@@ -29,10 +29,10 @@ package struct StatisticsFiles {
 
     private let report: StoredRun
     private let metrics: [any FrechetMetric]
-    /// Beside the report.
+    /// The name of the folder of these files, which is beside the report.
     package static let folder = "statistics"
 
-    /// - Parameter metrics: those that are looked for.
+    /// `metrics` are the metrics to export, if the run has them.
     package init(
         _ report: StoredRun,
         metrics: [any FrechetMetric] = MetricRegistry.sets.compactMap { $0 as? any FrechetMetric }
@@ -42,8 +42,8 @@ package struct StatisticsFiles {
 
     /// Writes `statistics/ROW-TITLE-METRIC.npz` below a folder.
     ///
-    /// Returns: the paths below the folder, and the sets that cannot be had any more.
-    /// Throws: `RunnerError.unwritable`, `CheckpointError.unwritable`, `StoreError`, `StatisticsError`.
+    /// - Returns: the paths below the folder, and the sets whose features are gone.
+    /// - Throws: `RunnerError.unwritable`, `CheckpointError.unwritable`, `StoreError`, `StatisticsError`.
     package func write(to folder: ReportFolder) throws -> (paths: [String], gaps: [Gap]) {
         var (paths, gaps): ([String], [Gap]) = ([], [])
         for metric in metrics where report.videoSets.planned(metric) != nil {

@@ -4,6 +4,7 @@ import Statistics
 import Store
 import StoredWork
 
+/// Applies the settings of an analysis to a run, and stores the compared values of its distribution metrics.
 extension StoredRun {
     /// Takes the margins and allowances that were given in place of the run's own.
     package mutating func judge(with given: ReportSettings) throws {
@@ -31,7 +32,9 @@ extension StoredRun {
 }
 
 extension SampleGrouping {
-    /// A source that leaves too few groups for any test is taken as fixed, like the categories: the results are then about
+    /// Groups the related samples of a run.
+    ///
+    /// A source that leaves too few groups for any test is taken as fixed, like the categories. The results are then about
     /// further samples of the same groups.
     init(_ run: StoredRun) {
         let samples = run.samples.map { sample in

@@ -4,9 +4,9 @@ import Planning
 import Store
 import StoredWork
 
-// The bars that were found in the videos of a run, and those that `--crop auto` has removed.
+// Tells which black bars were found in the videos of a run, and which ones `--crop auto` has removed.
 extension StoredRun {
-    /// The plan knows a video under the run's own name of the sample.
+    /// Returns a video with the sample name that the plan knows, in case a report of several runs has renamed the sample.
     func asPlanned(_ video: RunVideo) -> RunVideo {
         var ownVideo = video
         ownVideo.sample = ownNames[video.sample] ?? video.sample
@@ -25,7 +25,7 @@ extension StoredRun {
         return file
     }
 
-    /// What the frames of a video show; nil if they were never read, as for imported scores.
+    /// Returns what was found in the frames of a video, or nil if they were never read, as for imported scores.
     func findings(of video: RunVideo) -> PictureFindings? {
         guard let file = video.file else { return nil }
         let content = FrameView(ofVideo: frameSelection(of: video)).content(file.sha256)
@@ -42,7 +42,7 @@ extension StoredRun {
         return crop == .auto ? findings(of: video)?.croppedTo.map(FrameCrop.window) : crop
     }
 
-    /// How much of the scored pixels of a video is bars; nil if that is unknown, or if the video is blank.
+    /// Returns the percentage of a video's scored pixels that are bars, or nil if that is unknown or the video is blank.
     func percentOfBars(in video: RunVideo, amongPixels pixels: Int) -> Int? {
         guard let found = findings(of: video), found.blank == nil else { return nil }
         // A custom metric reads the whole file, with the bars that were removed for the others.
@@ -54,7 +54,8 @@ extension StoredRun {
         return ofImage == nil ? 0 : nil
     }
 
-    /// The same for bars that are worth a mention, and that the input image lacks. The panels of a video are no bars.
+    /// Returns the percentage of bars if it is worth a mention and the input image has none, and otherwise 0. The panels of a
+    /// video are not bars.
     func percentOfOwnBars(in video: RunVideo) -> Int {
         guard let file = video.file, let found = findings(of: video), found.panel == nil, found.blank == nil,
             let picture = found.insideBars,

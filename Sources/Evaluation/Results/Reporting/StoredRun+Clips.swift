@@ -4,6 +4,7 @@ import Planning
 import Store
 import StoredWork
 
+/// Supports long videos in a report: advice on suitable metrics, and the values of single clips.
 extension StoredRun {
     /// Says where other metrics would suit the videos better.
     var metricAdvice: [String] {
@@ -11,7 +12,7 @@ extension StoredRun {
             on: plan.metrics.map(\.id), for: runVideos.compactMap(\.file).map(VideoMetadata.init))
     }
 
-    /// Gives scores that are means over clips the values of those clips.
+    /// Adds the values of the single clips to each score that is a mean over clips.
     func addClipValues(to content: inout ReportContent) throws {
         lazy var videos = Dictionary(runVideos.map { (key($0), $0.id) }) { first, _ in first }
         for metric in plan.metrics where LongVariant.isLong(metric.id) {

@@ -9,9 +9,11 @@ import Store
 import StoredWork
 import Tensor
 
+/// Finds the videos of a run that have identical frames. The rest of this file gives a report the run's deviations from
+/// published protocols, the published tables, and the costs.
 extension StoredRun {
-    /// Names finished videos that hold the same frames: two seeds or models with one result, or a file that was copied.
-    /// They count as videos each.
+    /// Notes that name finished videos with the same frames, as when two seeds or models give one result, or a file was copied.
+    /// Each of them still counts as a video.
     var equalVideos: [Note] {
         get throws {
             let groups = try groupsOfEqualVideos()
@@ -32,8 +34,10 @@ extension StoredRun {
         }
     }
 
-    /// Videos with the same frames have the same values, to the last bit. Among thousands, others do by chance, but not in the
-    /// numbers that the values are made of. So only files that are nearly certain to be equal are opened.
+    /// Returns the groups of videos that have the same frames.
+    ///
+    /// Such videos have the same scores, to the last bit. Among thousands, other videos do so by chance, but the parts of their
+    /// scores differ. So only files that are nearly certain to be equal are opened.
     private func groupsOfEqualVideos() throws -> [[RunVideo]] {
         let metrics = plan.metrics.filter {
             (try? MetricRegistry.metric($0.id).descriptor.inputs.isEmpty) == true
@@ -51,7 +55,7 @@ extension StoredRun {
         }
         var groups: [[RunVideo]] = []
         for alike in candidates where alike.count > 1 {
-            // Of copies, one stands for all: other runs may have scored the rest.
+            // One copy of a file stands for all, because other runs may have scored the rest.
             var parts: [String?: String] = [:]
             for video in alike.uniqued(by: \.file?.sha256) {
                 parts[video.file?.sha256] = try store.parts(of: metrics, video: video.id, run: record.id)
@@ -65,7 +69,7 @@ extension StoredRun {
 
     private static let toldGroups = 3
 
-    /// A video as a person finds it: `asis/01` where there are several variants.
+    /// Returns a video's name for messages: its sample, or `VARIANT/SAMPLE` if there are several variants.
     private func named(_ video: RunVideo) -> String {
         plan.variants.count > 1 ? "\(plan.variants[video.variantIndex].id)/\(video.sample)" : video.sample
     }
@@ -79,7 +83,7 @@ extension StoredRun {
 }
 
 extension StoredRun {
-    /// What a reader who compares with published numbers has to know.
+    /// The differences that a reader has to know when comparing with published numbers.
     var deviations: [String] {
         var found: [String] = []
         if isGenerating, !plan.encodesLosslessly {
@@ -112,7 +116,7 @@ extension StoredRun {
     }
 }
 
-/// Size, length and pace of a video.
+/// Describes the size, length and frame rate of a video file.
 extension TestSetProtocol {
     init(_ file: VideoFile) {
         self.init(
@@ -126,12 +130,12 @@ extension TestSetProtocol {
 }
 
 extension [EngineRecord] {
-    /// Every version of the program, or the one that a run without records of it names.
+    /// Lists the program versions of these records. Returns `version` if there are no records.
     package func codes(orElse version: String) -> String {
         isEmpty ? version : Set(map(\.code)).sorted().joined(separator: ", ")
     }
 
-    /// What a reader has to know of values that were computed in different ways; nil where all were computed alike.
+    /// A warning that the values were computed with different program versions or CPU kernels. It is nil if they were not.
     package var mixture: String? {
         // Version 0.1.0 did not record its kernels.
         let kernels = Set(flatMap { $0.kernels.split(separator: "+").map(String.init) }).sorted()
@@ -188,7 +192,7 @@ extension StoredRun {
         "first_frame", "encode", "text", "load", "denoise", "decode", "write", "wait",
     ]
 
-    /// What the videos of every variant took to make.
+    /// The time and memory that each generated variant needed for a video.
     var costs: [ReportContent.Cost] {
         get throws {
             var times = WarmTimes(store)
@@ -198,7 +202,7 @@ extension StoredRun {
                 let stages = try store.stages(run: record.id, variantIndex: index).map {
                     try times.withoutWarmUp($0, of: videoIDs)
                 }
-                // It is missing if no video could be timed apart from loading the model.
+                // The time of the whole generation is missing if no video could be timed apart from loading the model.
                 let whole = stages.first { $0.stage == Self.generation }
                 let prefix = Self.generation + "."
                 let parts = stages.filter { $0.stage.hasPrefix(prefix) }.map { stage in
@@ -216,8 +220,8 @@ extension StoredRun {
         }
     }
 
-    /// What scoring took, over the videos of all variants: in all, then by network. Metrics share features and take next to nothing
-    /// themselves.
+    /// The time of scoring over the videos of all variants: in total, then by network. Metrics share features and take almost
+    /// no time themselves.
     var scoringStages: [Timing] {
         get throws {
             func rank(_ stage: String) -> Int? {
@@ -236,10 +240,10 @@ extension StoredRun {
 /// The time that a model takes for a video once it is warm.
 private struct WarmTimes {
     private let store: Store
-    /// By stage and video.
+    /// The seconds that have been read so far, by stage and by the id of the video.
     private var known: [String: [Int64: Double]] = [:]
 
-    /// These are not the model's own time, and stay means.
+    /// The stages that are not the model's own time. They are reported as means, not as medians.
     private static let overhead = ["generate.load", "generate.wait", "generate.write"]
 
     init(_ store: Store) { self.store = store }

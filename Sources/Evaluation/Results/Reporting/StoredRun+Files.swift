@@ -8,6 +8,7 @@ import Store
 import StoredWork
 import Studies
 
+/// Deals with the files that belong to a run: its videos, the export for VBench, and the folders of human studies.
 extension StoredRun {
     /// Names the video files that hold something else than what was scored; nil if none does. Deleted files do not count.
     package var replacedVideos: String? {
@@ -23,9 +24,11 @@ extension StoredRun {
             + "(\(RunWarnings.listed(paths.map(\.fileName))))"
     }
 
-    /// What VBench's scripts read, with the videos under their names.
+    /// Writes the files that VBench's scripts read, and links to the videos under the names that VBench expects.
     ///
     /// - Parameters:
+    ///   - report: the report whose scores are exported.
+    ///   - folder: the report's folder.
     ///   - paths: shortens the paths in the JSON files. The links lead to the videos all the same.
     ///   - location: where the export finds a video; relative to the folder in a bundle, and nil if that lacks it.
     func writeVBenchFiles(
@@ -53,7 +56,7 @@ extension StoredRun {
 }
 
 extension StoredRun {
-    /// Where the study of a run lies, or a link to it.
+    /// Returns the default folder of a run's study, which may be a link.
     package static func studyFolder(store: Store, run: Int64) -> URL {
         URL(fileURLWithPath: store.path).deletingLastPathComponent()
             .appendingPathComponent("study-\(run)", isDirectory: true)
@@ -74,7 +77,8 @@ extension StoredRun {
             }
     }
 
-    /// What people said of just these runs' videos, which may have been scored again since; nil where nobody was asked.
+    /// Returns the results of a human study of exactly these runs' videos, or nil if there is none. The videos may have been
+    /// scored again since.
     static func people(_ runs: [StoredRun], in content: ReportContent) throws -> ReportContent.People? {
         func files(_ runs: [StoredRun]) -> Set<String> {
             Set(runs.flatMap { $0.runVideos.compactMap(\.file?.sha256) })
@@ -85,7 +89,7 @@ extension StoredRun {
                 StudyStore(path: folder.appendingPathComponent(BlindStudy.fileName).path))
             let judged = results.sources.compactMap { source -> StoredRun? in
                 let store = URL(fileURLWithPath: source.store, relativeTo: folder).standardizedFileURL.path
-                // A run that is gone is none of these.
+                // A run that can no longer be read cannot be one of the given runs.
                 return try? StoredRun(
                     store: Store(path: store, access: .readOnly), run: source.run, status: nil)
             }

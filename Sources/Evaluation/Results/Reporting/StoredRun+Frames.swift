@@ -6,7 +6,7 @@ import Reports
 import Store
 import StoredWork
 
-// Per-frame values and events.
+// Reads a run's per-frame values and events, for the timelines of a report and for `frames.csv`.
 extension StoredRun {
     /// The finished videos, without sets of images.
     private var finishedVideos: [RunVideo] {

@@ -31,7 +31,8 @@ extension StoredRun {
         return notes + missedInputs
     }
 
-    /// For generated videos. The plan has the same fact for finished ones.
+    /// Notes about variants whose generated videos all miss their input image. The plan records the same fact for the user's
+    /// videos.
     private var missedInputs: [Note] {
         let generated = runVideos.filter {
             $0.file != nil && plan.variants[$0.variantIndex].kind == .generated
@@ -42,7 +43,7 @@ extension StoredRun {
         return variants(of: Array(missing.joined())).map(Note.missedInputs(ofVariant:))
     }
 
-    /// Those of the notes about the input files that change numbers.
+    /// Returns the notes about the input files that affect the numbers.
     func factsOfFiles() -> [Note] {
         let readers = plan.metrics.filter(\.readsReferences).map(\.id)
         let ofReferences = (plan.reference?.counts?.typedNotes.facts ?? []).map { fact in
@@ -56,7 +57,7 @@ extension StoredRun {
         videos.map { plan.variants[$0.variantIndex].id }.uniqued()
     }
 
-    /// A report of several runs may have renamed the variants since a note was made.
+    /// Returns a note with the variants' current names. A report of several runs may have renamed them since the note was made.
     private func renamed(_ note: Note) -> Note {
         guard var fact = note.fact else { return note }
         fact.variants = fact.variants.map { id in
@@ -88,7 +89,7 @@ extension StoredRun {
         runVideos.filter { $0.file?.traits.contains(trait) == true }
     }
 
-    /// How the videos were read, each trait with the number of files that have it.
+    /// Notes on how the videos were read: each trait with the number of files that have it.
     private var fileTraits: [Note] {
         let files = runVideos.compactMap(\.file).uniqued(by: \.sha256)
         let timed = timedMetrics
@@ -109,7 +110,7 @@ extension StoredRun {
         return descriptors.filter { ids.contains($0.id) && $0.features.contains(where: \.isTimed) }.map(\.id)
     }
 
-    /// What was found while the reference videos of distribution metrics were read.
+    /// Notes on what was found while the reference videos of distribution metrics were read.
     private var notesOfSets: [Note] {
         let typed = factsOfSets
         let hasShortClips = referenceClips?.hasShortVideos == true
@@ -140,7 +141,7 @@ extension StoredRun {
         return [.changingAll(text, brief: "\(fact); \(effect)")]
     }
 
-    /// What is known about the code of custom models and metrics, such as an edit that was declared harmless.
+    /// Notes about the code of custom models and metrics, such as an edit that was declared harmless.
     private var programNotes: [Note] {
         let programs = plan.inputs.programs ?? []
         return programs.flatMap(\.notes).uniqued().map { text in
@@ -148,7 +149,7 @@ extension StoredRun {
         }
     }
 
-    /// - Parameter users: ids of the variants or the metrics that run the programs.
+    /// Makes a note about custom programs. `users` are the ids of the variants or the metrics that run them.
     func note(_ text: String, aboutPrograms users: [String]) -> Note {
         let metrics = plan.metrics.map(\.id).filter(users.contains)
         guard metrics.count < users.count else { return .changing(metrics, of: [], text) }

@@ -2,7 +2,7 @@ import Planning
 import Store
 import StoredWork
 
-// What a reader should know of custom models and metrics.
+// The notes that a report has about custom models and metrics.
 extension StoredRun {
     /// Names the models that have given different samples the very same video, as a script does that returns a stale file.
     var repeatedVideos: [Note] {
@@ -32,7 +32,8 @@ extension StoredRun {
         "numpy",
     ]
 
-    /// `; custom code: diffusers 0.35.2, torch 2.8.0`, or nothing.
+    /// The versions of the main packages, such as `; custom code: diffusers 0.35.2, torch 2.8.0`. It is empty if none are
+    /// recorded.
     var packageText: String {
         get throws {
             guard plan.inputs.programs != nil else { return "" }

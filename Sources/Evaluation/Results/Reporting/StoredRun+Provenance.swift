@@ -8,11 +8,13 @@ import Planning
 import Store
 import StoredWork
 
+/// Describes for a report where a run's numbers come from: its files, test set, variants, weights and machine.
 extension StoredRun {
-    /// - Parameter furtherNotes: about finished videos.
+    /// Counts the input files and reference videos that were used or left out. `furtherNotes` are added to the entry for scored
+    /// videos.
     func files(furtherNotes: [String]) -> [ReportContent.Files]? {
         let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
-        // What one set cannot use, another may.
+        // A reference video counts as unread only if no set could use it.
         let lists: [[String]] = sets.compactMap(\.details.unreadReferences)
         let unread = lists.reduce(into: Set<String>(lists.first ?? [])) { $0.formIntersection($1) }
         let found = [
@@ -111,7 +113,7 @@ extension StoredRun {
         }
     }
 
-    /// By the id of a metric.
+    /// The titles of the networks that each metric uses, by the id of the metric.
     var networkTitles: [String: [String]] {
         var titles: [String: [String]] = [:]
         for metric in plan.metrics {
@@ -121,7 +123,7 @@ extension StoredRun {
         return titles
     }
 
-    /// Over the names and categories of the samples.
+    /// A hash of the names and categories of the samples.
     var samplesHash: String {
         SHA256.hex(of: samples.map { "\($0.category)/\($0.id)" }.sorted().joined(separator: "\n").utf8)
     }
@@ -134,7 +136,8 @@ extension StoredRun {
         return plan.variants.enumerated().map { row($1, videos: byVariant[$0] ?? []) }
     }
 
-    /// What its videos are made with stands under the provenance.
+    /// Returns a variant as a report lists it, with a hash of its videos. Its generator is left out, because the provenance
+    /// describes that.
     private func row(_ variant: Variant, videos: [RunVideo]) -> Variant {
         var row = variant
         let found = videos.compactMap { video in video.file.map { (video, $0) } }
@@ -146,7 +149,7 @@ extension StoredRun {
         }
         guard !files.isEmpty else { return row }
         row.contents = SHA256.hex(of: files.map(\.name).sorted().joined(separator: "\n").utf8)
-        // Where a run's own videos lie says nothing about them.
+        // Only the user's videos get a folder. The location of generated videos says nothing about them.
         if variant.kind == .imported {
             row.folder = variant.folder ?? ShortPaths.commonFolder(of: files.map(\.path))
         }
@@ -204,13 +207,14 @@ extension StoredRun {
             || earlier.planHash == record.planHash && earlier.date == (record.finished ?? record.started)
     }
 
-    /// The run as `i2vbench explain` takes it where the run's own command was given.
+    /// The run as `FOLDER:NUMBER`, which `i2vbench explain` accepts in the run's working directory.
     var reference: String { "\(location):\(record.id)" }
 
-    /// The same in the form that pages and messages use.
+    /// The name of the run in pages and messages, such as `runs/demo@2`.
     var experimentName: String { ExperimentName.of(run: record.id, in: experiment, at: location) }
 
-    /// The folder of the store as seen from there; the file where it has a name of its own.
+    /// The folder of the database, relative to the run's working directory if it is below it. It is the file itself if that is
+    /// not called `store.sqlite`.
     var location: String {
         let file = URL(fileURLWithPath: store.path).standardizedFileURL
         let path =

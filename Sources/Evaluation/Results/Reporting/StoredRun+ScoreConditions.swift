@@ -5,9 +5,11 @@ import Planning
 import Store
 import StoredWork
 
-// What the scores of a run were computed from, and how its samples were taken.
+// Tells what the scores of a run were computed from, and how its samples were taken. A report uses this to decide which scores
+// are comparable.
 extension StoredRun {
-    /// What metrics have read beside a video. Earlier formats stored that for samples alone.
+    /// Returns what the metrics have read besides a video, such as its prompt and input image. Earlier formats stored that only
+    /// for samples.
     func inputs(of video: RunVideo) -> RecordedInputs {
         if let inputs = video.inputs { return inputs }
         guard let sample = samplesByID[video.sample] else { return RecordedInputs(VideoInputs()) }
@@ -18,6 +20,7 @@ extension StoredRun {
         return RecordedInputs(values)
     }
 
+    /// Returns the frames, options and inputs that a metric's score of a video was computed from.
     func conditions(of metric: MetricInfo, _ video: RunVideo) -> ScoreConditions {
         let variant = plan.variants[video.variantIndex]
         let ownSample = ownNames[video.sample]
@@ -57,7 +60,7 @@ extension StoredRun {
         return conditions
     }
 
-    /// How the real videos were cut for a metric; nil if it reads none, or if that is unknown.
+    /// Returns how the reference videos were cut for a metric, or nil if it reads none or that is unknown.
     private func cut(of metric: MetricInfo, variantIndex: Int) -> ClipCut? {
         guard metric.readsReferences else { return nil }
         if let cut = cutsOfVariants[variantIndex] { return cut }
@@ -74,7 +77,10 @@ extension StoredRun {
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
-    /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file tells.
+    /// Reads the rate factor (CRF) from one file of each variant whose findings lack it, by the position of the variant.
+    ///
+    /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file is
+    /// enough.
     func readRateFactors() -> [Int: Double] {
         var factors: [Int: Double] = [:]
         for videos in runVideos.filter({ $0.file != nil }).grouped(by: \.variantIndex) {
@@ -142,7 +148,7 @@ extension StoredRun {
         plan.directory.map { String(path.trimmingPrefix($0 + "/")) } ?? path
     }
 
-    /// By the id of their variant.
+    /// The descriptions of the video files, by the id of their variant.
     var storedVideos: [String: [ReportContent.StoredVideo]] {
         runVideos.reduce(into: [:]) { videos, runVideo in
             guard let file = runVideo.file else { return }
@@ -168,7 +174,8 @@ extension StoredRun {
         }
     }
 
-    /// For a distribution metric: the options and the references of a variant's whole set. Its videos have their own formats.
+    /// Returns the options and the references that a distribution metric had for a variant's whole set. The formats are
+    /// recorded for each video.
     func conditions(ofSet metric: MetricInfo, variantIndex: Int) -> ScoreConditions {
         let all = runVideos.filter { $0.variantIndex == variantIndex && $0.file != nil }.map {
             self.conditions(of: metric, $0)
@@ -270,7 +277,7 @@ extension MetricInfo {
 }
 
 extension VideoInputs {
-    /// nil without any label.
+    /// The objects, scene, camera movement and other labels as one text. It is nil if there is no label.
     fileprivate var labelText: String? {
         let all = objects + ([scene, movement?.rawValue] + (labels?.fields ?? [])).compactMap(\.self)
         return all.isEmpty ? nil : all.joined(separator: ", ")

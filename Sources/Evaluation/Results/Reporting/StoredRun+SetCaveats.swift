@@ -7,7 +7,8 @@ import Statistics
 import Store
 import StoredWork
 
-// What the readers of a run's scores have to know, as values.
+// Finds the facts that limit a run's distribution metrics, such as videos that differ in format from the reference, or unused
+// reference videos.
 extension StoredRun {
     var factsOfSets: [ScoreFact] {
         guard plan.hashed.cuts == nil, !sets.isEmpty else { return [] }

@@ -7,8 +7,9 @@ import Store
 import StoredWork
 import Tensor
 
+/// Connects stored runs with `SharedSets`, which makes distribution metrics comparable between models.
 extension ReportContent {
-    /// The same as for several contents, among the models of this one.
+    /// Returns this content with distribution metrics that are comparable among its own models, as `shareSets` computes them.
     func sharingSets(of runs: [StoredRun], usesCache: Bool = true) throws -> ReportContent {
         var contents = [self]
         try contents.shareSets(of: [runs], usesCache: usesCache)
@@ -38,7 +39,7 @@ extension [ReportContent] {
         for index in indices { self[index].add(notes) }
     }
 
-    /// - Returns: what readers have to know about the metric's values, if anything.
+    /// Makes the values of one metric comparable. Returns what readers have to know about them, if anything.
     private mutating func share(
         _ metric: any SetMetric, of runs: [[StoredRun]], groups: [String: String], usesCache: Bool
     ) throws -> String? {
@@ -85,7 +86,8 @@ extension StoredRun {
         sets.contains { $0.score.metric == metric && plan.variants[$0.score.variantIndex].id == variantID }
     }
 
-    /// nil for a run that stops early, and for arrays of images, which have no samples.
+    /// Returns a variant's set as `SharedSets` takes it. Returns nil for a run that stops early, and for arrays of images,
+    /// which have no samples.
     fileprivate func column(
         of value: ReportContent.SetValue, _ metric: any SetMetric, _ isRanked: Bool, _ usesCache: Bool
     )

@@ -9,59 +9,60 @@ import Statistics
 import Store
 import StoredWork
 
-/// What the store knows of a run and its videos. Reports are made from it.
+/// A run as it is read from the database, with its samples, videos and scores. Reports are made from it.
 package struct StoredRun {
     package let store: Store
     package let record: RunRecord
     package var plan: RunPlan
-    /// nil for a run that is not part of its folder's last experiment.
+    /// The run's status in its folder's last experiment. It is nil if the run is not part of that experiment.
     package private(set) var status: TestSetStatus?
     /// The number of test sets whose tests share one error rate with its own.
     package var testSetCount: Int
-    /// The last one that has the run.
+    /// The last experiment that has the run.
     let experiment: ExperimentRecord?
-    /// What the plan itself calls its variants; a report of several runs may rename them.
+    /// The ids that the plan itself gives its variants. A report of several runs may rename them.
     let plannedIDs: [String]
     let machine: MachineDescription
-    /// `reference`, which every score names and which is slow to derive from the paths.
+    /// A cached copy of `reference`, which every score names and which is slow to derive from the paths.
     private(set) var referenceOfScores = ""
-    /// With the prompts, images and labels of the rows that other runs have computed.
+    /// The samples, including the prompts, images and labels that were used for scores carried over from other runs.
     var samples: [SampleRecord]
     package private(set) var runVideos: [RunVideo]
     package var scores: [Int64: [ScoreRecord]]
-    /// What all of that was computed with.
+    /// The program versions and CPU kernels that computed the results.
     var engines: [EngineRecord]
     var sets: [(score: SetScore, details: SetDetails)]
     var setFailures: [SetFailure]
-    /// As the run itself was given them, which tells what they lack.
+    /// The samples as the run itself was given them, without carried-over inputs. This tells which inputs they lack.
     var samplesByID: [String: SampleRecord]
-    /// The run's own names of samples that have another one in a report of several runs, by the names there.
+    /// Maps a sample's name in a report of several runs to its name in this run. Only renamed samples have an entry.
     private(set) var ownNames: [String: String] = [:]
     /// The imported arrays and folders of frames whose frame rate nobody has stated.
     private(set) var videosWithAssumedRate: Set<Int64> = []
     /// The rates that the files state, where an option or a manifest has replaced them.
     private(set) var replacedRates: [Int64: Double] = [:]
-    /// What was found in videos and input images, by their content. Those without any finding have no entry.
+    /// The findings in videos and input images, by their content hash. Files without any finding have no entry.
     let pictureFindings: [String: PictureFindings]
-    /// The SHA-256 of the files in which anything was looked for.
+    /// The SHA-256 of each file that was inspected, whether or not anything was found.
     let inspectedFiles: Set<String>
-    /// By the position of the variant: the rate factor of videos whose findings have none.
+    /// The rate factor of videos whose findings have none, by the position of the variant.
     private(set) var rateFactors: [Int: Double] = [:]
 
-    /// nil unless a metric that it shows has read clips of the samples' own videos.
+    /// The reference clips. It is nil unless a metric of the run has read clips of the samples' own videos.
     private(set) var referenceClips: ClipTable?
-    /// By the position of the variant, for those whose real videos were cut.
+    /// How the reference videos were cut, by the position of the variant. Variants with uncut references have no entry.
     private(set) var cutsOfVariants: [Int: ClipCut] = [:]
 
     /// The only part that is read with every score. Per-frame values are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
 
-    /// With the status that the run has in the store's last experiment.
+    /// Reads a run, with the status that it has in the database's last experiment.
     package init(store: Store, run: Int64) throws {
         try self.init(store: store, run: run, status: store.lastExperiment()?.status(of: run))
     }
 
-    /// - Parameter status: nil for a run that is not shown as part of its folder's last experiment.
+    /// Reads a run. `status` is nil for a run that is not shown as part of its folder's last experiment.
+    ///
     /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
     package init(store: Store, run: Int64, status: TestSetStatus?) throws {
         self.status = status
@@ -133,11 +134,11 @@ package struct StoredRun {
         return !MediaPath(store.absolute(file.path)).canStateFrameRate
     }
 
-    /// Takes the samples of a report of several runs in the place of its own.
+    /// Replaces the run's samples with those of a report of several runs, and renames the samples of its videos.
     ///
     /// - Parameters:
-    ///   - all: of that report.
-    ///   - names: what they call its own.
+    ///   - all: the samples of that report.
+    ///   - names: the name in that report of each of the run's own samples.
     mutating func take(_ all: [SampleRecord], names: [String]) {
         let (own, shown) = (
             Dictionary(zip(names, samples)) { first, _ in first },
@@ -147,7 +148,7 @@ package struct StoredRun {
         for index in runVideos.indices {
             runVideos[index].sample = shown[runVideos[index].sample] ?? runVideos[index].sample
         }
-        // Like the samples that one of several folders lacks.
+        // Samples that only other runs have get absent videos, like the samples that one of several folders lacks.
         runVideos += all.filter { own[$0.id] == nil }.flatMap { sample in
             plan.variants.enumerated().flatMap { index, variant in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
@@ -219,9 +220,11 @@ package struct StoredRun {
         return try Report(content)
     }
 
-    /// The sets behind its metrics of sets.
+    /// The sets of videos that its distribution metrics were computed on.
     var videoSets: VideoSets { VideoSets(store, plan, samples, runVideos, scores) }
 
+    /// Returns the content of the run's report, with distribution metrics that are comparable between its models.
+    ///
     /// - Parameters:
     ///   - pictures: image files that lie beside the report.
     ///   - withPublished: whether every published table with a metric of the run stands beside its numbers.
@@ -234,7 +237,7 @@ package struct StoredRun {
         return content
     }
 
-    /// The same with each model's distribution metrics over all its own videos, as they are stored.
+    /// Returns the content with each model's distribution metrics over all its own videos, as they are stored.
     package func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
@@ -286,7 +289,7 @@ extension StoredRun {
         runVideos.expected.flatMap { scores(of: $0, withConditions: false) }
     }
 
-    /// The values of a video, or why it has none. A metric of sets has none of single videos.
+    /// Returns the scores of a video, with a reason for each missing one. A distribution metric has no scores of single videos.
     private func scores(of video: RunVideo, withConditions: Bool) -> [ReportContent.Score] {
         let key = key(video)
         return plan.metrics.compactMap { metric in
@@ -310,6 +313,7 @@ extension StoredRun {
         }
     }
 
+    /// Returns the entry for a missing score, with its status and the reason.
     private func gap(in metric: MetricInfo, of video: RunVideo, _ score: ScoreRecord?) -> ReportContent.Score
     {
         let (status, reason): (ReportContent.Status, Reason?) =
@@ -386,12 +390,12 @@ extension StoredRun {
         plan.key(of: video, category: samplesByID[video.sample]?.category ?? "")
     }
 
-    /// The seed or number of a video; nil for one that came finished and alone.
+    /// Returns the seed or number of a video, or nil if its variant has no seeds, as with one supplied video for each sample.
     func seed(_ video: RunVideo) -> UInt64? {
         plan.variants[video.variantIndex].seeds.isEmpty ? nil : video.planSeed
     }
 
-    /// Why a video has no value of a metric, as far as its sample tells.
+    /// Returns why a video has no value of a metric, if its sample lacks an input that the metric needs.
     package func lack(of metric: MetricInfo, on video: RunVideo) -> Reason? {
         samplesByID[video.sample].flatMap { plan.lack(of: metric, on: $0, video: video) }
     }
