@@ -20,7 +20,7 @@ import Tensor
 /// Everything finished is kept in a store beside the report: running the same evaluation again does what is missing.
 /// Evaluations share nothing, so several may run in one process at once.
 public struct Evaluation: Sendable {
-    /// What to score or generate, and how.
+    /// The settings that say what to score or generate, and how.
     public var configuration: RunConfiguration
     package var context: EvaluationContext
 
@@ -159,7 +159,7 @@ public struct Evaluation: Sendable {
 public struct EvaluationReport: Sendable {
     /// All numbers, with their origin.
     public let report: Report
-    /// What is finished, failed and missing.
+    /// A summary of the work that is finished, failed and missing.
     public let outcome: RunOutcome
     /// The folder with `report.html`, `report.md`, `report.json`, tables, the store and generated videos.
     public let folder: URL

@@ -84,7 +84,7 @@ struct DeviceRole {
     let role: ProcessRole
     let device: Device
     let threads: Int
-    /// What the user calls the device.
+    /// The device's name as the user gives it.
     private let name: String
 
     /// - Parameter generators: those of the command; a custom one chooses its GPU itself.

@@ -10,7 +10,8 @@ import Store
 import StoredWork
 import Tensor
 
-/// What the evaluations of one command share: the results folder, the store, the weights and the division of the work.
+/// The state that the evaluations of one command share: the results folder, the database, the weights and the division of the
+/// work.
 package struct EvaluationContext: Sendable {
     package var folder: ResultFolder
     /// The path of the database. If it is nil, the database is `store.sqlite` in the results folder.

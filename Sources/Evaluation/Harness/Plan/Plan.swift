@@ -3,7 +3,7 @@ import Generators
 import Planning
 import Tensor
 
-/// What an experiment evaluates: test sets × models × settings × ablations × seeds × metrics.
+/// The description of an experiment: test sets × models × settings × ablations × seeds × metrics.
 ///
 /// A plan file and the options of `sweep`, `ablate` and `score` only fill it, and `EvaluationDriver` runs it.
 package struct Plan: Sendable {

@@ -50,7 +50,7 @@ package enum RunPart: Sendable, Hashable {
 
     package var isShard: Bool { if case .shard = self { true } else { false } }
 
-    /// nil for the whole plan.
+    /// The shard to work on. It is nil for the whole plan.
     package var shard: Shard? { if case .shard(let shard) = self { shard } else { nil } }
 
     /// One of several equal shares of this part, as a shard of the whole plan.

@@ -27,7 +27,7 @@ package final class SharedWork {
     package let interruption: Interruption
     /// Seconds of a monotonic clock.
     let uptime: @Sendable () -> Double
-    /// What this process has done so far.
+    /// The work that this process has done so far.
     package private(set) var done = RunOutcome.Work()
     /// The lock that guards `done` and the observer while several videos are worked on in parallel.
     private let turn = NSRecursiveLock()

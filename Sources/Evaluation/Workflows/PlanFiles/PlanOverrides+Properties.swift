@@ -75,7 +75,7 @@ extension PlanOverrides {
         set { values["until-decided"] = PlanValue(texts: newValue) }
     }
 
-    /// For the test sets that are the user's own folders or manifests.
+    /// The options for reading test sets that are the user's own folders or manifests.
     public var input: InputOptions {
         get { values.of { $0.group == .files }.configuration.input }
         set {

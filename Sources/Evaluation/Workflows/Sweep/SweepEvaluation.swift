@@ -204,7 +204,7 @@ public struct SweepReport: Sendable {
     public let names: [String]
     /// The report of each test set.
     public let runs: [EvaluationReport]
-    /// What is finished, failed and missing in each test set.
+    /// A summary of the finished, failed and missing work of each test set.
     public let outcomes: [RunOutcome]
     /// The folder with the store, the videos and the report. Several test sets have a subfolder each.
     public let folder: URL
