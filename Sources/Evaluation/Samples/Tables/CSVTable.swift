@@ -1,6 +1,6 @@
 import Files
 
-/// A table of separated values. Spreadsheets write semicolons where decimals have commas.
+/// Parses CSV and TSV files. The separator is detected, because spreadsheets write semicolons where decimals have commas.
 enum CSVTable {
     private typealias Row = SeparatedValues.Row
 
@@ -66,8 +66,8 @@ enum CSVTable {
     private static let inspectedCharacters = 200_000
     private static let candidates: [Unicode.Scalar] = [",", ";", "\t", "|"]
 
-    /// The separator, and the text without a first line that only names it (`sep=;`). It is the one that most of the first
-    /// lines have equally often, since titles, comments and decimals have commas, too.
+    /// Returns the separator, and the text without a first line that only names it (`sep=;`). Without such a line, it picks the
+    /// character that occurs equally often in most of the first lines, since titles, comments and decimals have commas, too.
     private static func separator(_ text: String, file: String) -> (Unicode.Scalar, Substring) {
         let content = text.drop { $0.isWhitespace }
         let header = content.prefix { !$0.isNewline }

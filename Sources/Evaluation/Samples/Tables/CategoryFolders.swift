@@ -1,6 +1,7 @@
 import Files
 
-/// Keeps a row from getting its namesake in the folder of another category: `001` of the category `dog` is not `cat/001.mp4`.
+/// Keeps a table's row from being matched with a file of the same name in another category's folder. For example, the row `001`
+/// of the category `dog` must not get `cat/001.mp4`.
 struct CategoryFolders {
     private struct Folder: Hashable {
         var path: [String]
@@ -13,7 +14,7 @@ struct CategoryFolders {
     private var folders: Set<Folder> = []
 
     /// - Parameter foldersByFile: the folders between the root and each file.
-    /// - Parameter categories: those of all rows.
+    /// - Parameter categories: the categories of all rows.
     init(_ foldersByFile: [String: [String]], categories: Set<String>) {
         self.foldersByFile = foldersByFile.mapValues { $0.map(Self.key) }
         self.categories = Set(categories.map(Self.key))
@@ -25,9 +26,9 @@ struct CategoryFolders {
         }
     }
 
-    /// Whether a file lies in the folder of another row's category, or in one beside the row's own.
+    /// Whether a file is in the folder of another category, or in a sibling of the folder of `category`.
     ///
-    /// - Parameter cell: what names the file. A folder that it names is the right one.
+    /// - Parameter cell: the cell that names the file. A folder that the cell mentions is always accepted.
     func isForeign(_ file: String, to category: String?, cell: String) -> Bool {
         guard let categoryKey = category.map(Self.key), let path = foldersByFile[file],
             !path.contains(categoryKey)
@@ -51,7 +52,7 @@ struct CategoryFolders {
 }
 
 extension CategoryFolders {
-    /// For samples whose ids are their paths; nil if the rows have no categories.
+    /// Takes the folders from the samples' ids, which must be paths. Returns nil if the rows have no categories.
     init?(of samples: [Sample], _ reading: PromptReading) {
         let categories = Set(reading.entries.compactMap { try? $0.record?.category() })
         guard !categories.isEmpty else { return nil }

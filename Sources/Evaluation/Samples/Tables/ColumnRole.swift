@@ -1,11 +1,11 @@
-/// What a column of a table means. The raw value is its usual header, and its name in `--column`.
+/// The meaning of a table's column. The raw value is its usual header, and its name in `--column`.
 package enum ColumnRole: String, Sendable, CaseIterable {
     /// Names the row's file or sample.
     case key
     case id, image, video, reference, prompt, category, group, fps
     case objects, scene, motion, color, relationship, style, action
     case negativePrompt = "negative_prompt"
-    /// Where a moment of a longer video starts and ends. These three leave the unit to the header.
+    /// The start and end of a moment in a longer video. With these three roles, the header determines the unit.
     case start, end, span
     case startTime = "start_time"
     case endTime = "end_time"

@@ -1,11 +1,11 @@
 import Files
 
-/// A table by columns, which are recognised by their headers and by what they hold.
+/// A table stored by columns, with tests that recognise a column by its header and its cells.
 struct ColumnTable {
     struct Column {
-        /// As it is written; the column's number where the table has no header.
+        /// The header as written, or the column's number if the table has no header.
         var header: String
-        /// By row; nil for an empty cell, a list or a record.
+        /// The cell of each row. It is nil for an empty cell, a list or a record.
         var cells: [String?]
         var hasHeader = true
 
@@ -15,7 +15,7 @@ struct ColumnTable {
 
         func isNamed(withOneOf known: Set<String>) -> Bool { !known.isDisjoint(with: words) }
 
-        /// Whether more than half of the filled cells are of some kind. The first rows stand for all.
+        /// Whether more than half of the filled cells pass a test. Only the first rows are inspected.
         func mostly(_ isOfKind: (String) -> Bool) -> Bool {
             let filled = Array(cells.lazy.compactMap(\.self).prefix(TableRows.inspected))
             return 2 * filled.count(where: isOfKind) > filled.count
@@ -47,7 +47,8 @@ struct ColumnTable {
                 && holdsSentences
         }
 
-        /// nil unless only its sentences suggest that it has the prompts.
+        /// A warning that this column was guessed to hold the prompts. It is nil if there is no header, or the header suggests
+        /// prompts.
         var warningAsPrompt: String? {
             guard hasHeader, !isNamed(withOneOf: ColumnTable.promptWords.union(ColumnTable.textWords)) else {
                 return nil
@@ -110,7 +111,7 @@ struct ColumnTable {
         }
     }
 
-    /// At least three words, or some characters of a script without spaces.
+    /// Whether a text has at least three words, or five characters of a script without spaces, such as Chinese.
     static func isSentence(_ whole: String) -> Bool {
         guard !FileKind(path: whole).isMedia else { return false }
         let text = whole.prefix(500)
@@ -123,7 +124,7 @@ struct ColumnTable {
         written == "none" && !columns.contains { $0.name == written }
     }
 
-    /// The place of the column that the user names, by its header or its number.
+    /// Returns the index of the column that the user names by its header or its number.
     ///
     /// - Throws: `TestSetError` with the columns that there are.
     func index(of written: String, option: String) throws -> Int {
@@ -139,7 +140,7 @@ struct ColumnTable {
 
     private static let promptWords: Set<String> = ["prompt", "prompts", "caption", "captions"]
     private static let textWords: Set<String> = ["sentence", "text", "description", "instruction"]
-    /// Headers of texts that are not what the video shows.
+    /// Words in the headers of text columns that do not describe the video.
     static let otherTextWords: Set<String> = [
         "negative", "neg", "n", "note", "notes", "comment", "comments", "remark", "remarks", "license",
         "licence", "error", "reason", "source", "author", "category", "class", "label", "model", "system",
@@ -155,9 +156,9 @@ struct ColumnTable {
         Column(header: header, cells: []).isNamed(withOneOf: ["negative", "neg", "n"])
     }
 
-    /// The places of the columns with prompts, in order of precedence; empty if there is none.
+    /// Returns the indices of the columns with prompts, in order of precedence. The list may be empty.
     ///
-    /// - Parameter key: the place of a column that is known to hold names.
+    /// - Parameter key: the index of a column that is known to hold names.
     /// - Throws: `TestSetError` if several columns are equally likely, or the user names one that is not there.
     func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
         if isDeclined(options.promptColumn) { return [] }

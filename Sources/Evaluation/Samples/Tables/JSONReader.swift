@@ -1,12 +1,13 @@
 import Files
 
-/// Manifests in JSON, with the lines that error messages name.
+/// Parses JSON and JSON Lines manifests, and keeps line numbers for error messages.
 final class JSONReader {
     private static let depthLimit = 64
-    /// By name. The rows of a table repeat their names, and normalising one is slow.
+    /// Empty fields, cached by name. The rows of a table repeat their names, and normalising one is slow.
     private var knownFields: [String: ManifestRecord.Field] = [:]
 
-    /// One document, or one in each line. The ending says which to expect; many files hold the other.
+    /// Parses one JSON document, or one in each line. The extension decides which form is tried first; many files hold the
+    /// other.
     static func parse(_ text: String, file: String) throws -> ManifestValue {
         let whole = { try JSONReader().document(Array(text.utf8), line: 1, file) }
         let lines = { try parseLines(text, file: file) }
@@ -17,7 +18,7 @@ final class JSONReader {
         }
     }
 
-    /// Blank lines do not count.
+    /// Parses JSON Lines, skipping blank lines.
     private static func parseLines(_ text: String, file: String) throws -> ManifestValue {
         // Line ends within texts are escaped, so all others end a document.
         let lines = text.linesAsBytes

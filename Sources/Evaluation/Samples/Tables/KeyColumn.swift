@@ -6,18 +6,19 @@ import Records
 struct KeyColumn {
     let index: Int
     let kind: PromptReading.Kind
-    /// By row; nil for a row without a file.
+    /// The file of each row, or nil for a row without one.
     private(set) var files: [String?] = []
-    /// Why a row or a file has several partners.
+    /// The error to report if a row matches several files, or several names match one file.
     private(set) var ambiguity: TestSetError?
 
-    /// Whether its cells are only the beginnings of the files' names, which the rows' numbers complete.
+    /// Whether its cells are only the beginnings of file names, so that numbers in other cells of the row must complete them.
     private var needsNumbers = false
 
     var count: Int { Set(files.compactMap(\.self)).count }
     var repeatsFiles: Bool { count < files.count { $0 != nil } }
 
-    /// nil if no column names a file, or if two columns of ids do so equally well and disagree.
+    /// Finds the column that names the most files. Returns nil if there is none, or if two columns of ids fit equally well and
+    /// disagree.
     static func best(of roles: ManifestRoles, in index: FileIndex) throws -> KeyColumn? {
         let folders = roles.column(of: .category).map {
             CategoryFolders(index.foldersByPath, categories: Set($0.cells.compactMap(\.self)))
@@ -114,7 +115,7 @@ struct KeyColumn {
 }
 
 extension FileIndex {
-    /// Whether a file's name has more words than the name that has found it, so that the numbers of the row have chosen it.
+    /// Whether a file's name has more words than the cell that matched it, as `ID_10_20.mp4` has for `ID`.
     fileprivate static func continues(_ path: String, name: String) -> Bool {
         words(inNameOf: path).count > words(inNameOf: name).count
     }
@@ -126,7 +127,9 @@ extension FileIndex {
         return name.split { $0.isASCII && !$0.isLetter && !$0.isNumber }
     }
 
-    /// - Parameter category: may be the folder of a file that is named without one.
+    /// Returns the files that fit a cell best. More than one result means that the cell is ambiguous.
+    ///
+    /// - Parameter category: the row's category, which may be the folder of a file that is named without one.
     /// - Parameter folders: tells which files belong to other categories.
     /// - Parameter row: the other cells. A clip such as `ID_000010_000020.mp4` belongs to the row of `ID` that has both its numbers.
     func bestMatches(
@@ -139,7 +142,7 @@ extension FileIndex {
         func isWanted(_ match: Match) -> Bool { (FileKind(path: match.path) == .image) == wantsImage }
 
         var found = category.map { matches(of: "\($0)/\(cell)") } ?? []
-        // The category's own file ranks above all namesakes, so these need no look.
+        // A file in the category's folder ranks above all others of that name, so they need not be searched.
         let hasOwnFile = found.contains { isWanted($0) && $0.path.fileName == cell.fileName }
         if !hasOwnFile { found = matches(of: cell) + found }
         found.removeAll { folders?.isForeign($0.path, to: category, cell: cell) == true }

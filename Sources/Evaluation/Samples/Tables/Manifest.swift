@@ -3,23 +3,26 @@ import Foundation
 import Hashing
 import Media
 
+/// The samples of a manifest: a CSV, JSON or YAML table whose rows give the paths of images or videos, with prompts and labels.
+///
+/// A manifest lists either the inputs of a test set or finished videos to score.
 package struct Manifest: Sendable {
     let file: String
-    /// In the order of the file, with paths made absolute or relative to the working directory.
+    /// The samples in the order of the file. Their paths are absolute or relative to the working directory.
     package private(set) var samples: [Sample] = []
-    /// By sample; nil where a column states the category.
+    /// The folder location of each sample's file. It is nil where a column states the category.
     private(set) var locations: [FolderLocation?] = []
     private(set) var missing: [TestSetError.MissingFile] = []
     /// The number of rows whose files were not looked for.
     private var skipped = 0
-    /// What became of the columns that vary within a sample.
+    /// Notes on how the columns of a table of finished videos were read, such as which ones were ignored.
     private(set) var notes: [Note] = []
-    /// What a test set says about its columns.
+    /// Notes and warnings about the columns, if the table describes a test set.
     private(set) var remarks = TableRemarks()
-    /// The line of each video.
+    /// The line number of each video, by its path.
     private(set) var lines: [String: Int] = [:]
 
-    /// Read only if a cell is no path.
+    /// The media files below the manifest, by lower-case name. They are listed only if a cell is not an existing path.
     private var filesByName: [String: [String]]?
 
     /// The category of samples that name none.
@@ -139,8 +142,8 @@ package struct Manifest: Sendable {
         return roles
     }
 
-    /// A file with an absolute path, or one from a folder above the manifest, counts by its path below the manifest or else below the
-    /// common folder of all files. So ids, seeds and categories are the same in every copy of a project.
+    /// Returns the samples' paths with absolute ones made relative: to the manifest's folder, or else to the common folder of
+    /// all such files. This keeps ids, seeds and categories the same in every copy of a project.
     private func portablePaths(_ written: [String]) -> [String] {
         let home = file.standardizedPath.parentFolder + "/"
         let absolute = samples.indices.filter { samples[$0].files[0].hasPrefix("/") }
@@ -161,7 +164,7 @@ package struct Manifest: Sendable {
         return paths
     }
 
-    /// nil if every listed file exists.
+    /// An error that describes the missing files. It is nil if every listed file exists.
     var absence: TestSetError? {
         guard skipped > 0 else {
             return missing.isEmpty ? nil : .missingFiles(manifest: file, files: missing)
@@ -273,8 +276,9 @@ package struct Manifest: Sendable {
         return found?.count == 1 ? found.map { file.resolving($0[0]) } : nil
     }
 
-    /// Paths are relative to the manifest, or to a folder above it, as in published repositories, whose lists are read from
-    /// their root. Those of Windows have backslashes, and those of a Mac may spell accents in another way than the manifest.
+    /// Resolves a path relative to the manifest, or else to a folder above it, since published repositories write paths from
+    /// their root. It also tries Windows backslashes as separators, and both Unicode forms of accents, which may differ on a
+    /// Mac.
     static func resolved(_ path: String, in file: String) -> String {
         func spelled(_ below: String) -> String? {
             if MediaPath(below).exists { return below }
@@ -301,7 +305,7 @@ package struct Manifest: Sendable {
 }
 
 extension ManifestRecord {
-    /// Gives a sample all cells but its id and its files. Empty cells change nothing.
+    /// Copies all cells except the id and the files into a sample. Empty cells change nothing.
     func describe(_ sample: inout Sample) throws {
         try requireAllCells()
         sample.category = try category() ?? sample.category
@@ -347,7 +351,7 @@ extension ManifestRecord {
         sample.group = (try? label(ManifestColumns.group)) ?? sample.group
     }
 
-    /// All names of the negative prompt are given as `ManifestColumns.negativePrompt[0]`.
+    /// The cells with a negative prompt or sampler settings. The negative prompt always has the key `negative_prompt`.
     fileprivate var generatorColumns: [String: String] {
         fields.reduce(into: [:]) { cells, field in
             let isNegativePrompt = ManifestColumns.negativePrompt.contains(field.column)
@@ -361,7 +365,8 @@ extension ManifestRecord {
         }
     }
 
-    /// Only texts count: datasets have columns of these names with other contents, such as the actions of a robot.
+    /// The colour, relationship, style and action labels. Only text cells count, because datasets also use these headers for
+    /// other data, such as the actions of a robot.
     fileprivate var semanticLabels: SemanticLabels? {
         func label(_ role: ColumnRole) -> String? {
             guard case .text? = field(role.headers)?.value else { return nil }
@@ -375,7 +380,7 @@ extension ManifestRecord {
 }
 
 extension Sequence {
-    /// The elements that share a key with others, by key, in the order of the first ones.
+    /// Groups the elements by key, and returns the groups with more than one element, in order of first appearance.
     package func twins<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
         grouped(by: key).filter { $0.count > 1 }
     }

@@ -1,15 +1,15 @@
 import Files
 
-/// The names under which people write what a sample needs, in order of precedence.
+/// The column headers that are recognised for each property of a sample, in order of precedence.
 package enum ManifestColumns {
     static let sample = ["sample", "sample_id"]
     static let id = ["id", "name"] + sample
     static let dimensions = ["dimensions", "dimension"]
-    /// Tells the reader of a written table how each link was found.
+    /// The column of `videos.csv` that says how each video's sample, prompt, image and reference were found.
     static let origin = "origin"
     static let ofWrittenTable = ["sample", "prompt", origin]
     static let category = ["category", "class", "label"]
-    /// These may also mean something else, so their cells must group the rows.
+    /// Headers that may stand for the category. They are ambiguous, so such a column counts only if its cells group the rows.
     static let grouping = ["domain", "topic", "theme", "genre", "task", "type"]
     static let prompt = ["prompt", "caption", "text", "description"]
     static let image = ["image", "first_frame", "first_image", "input", "input_image", "image_path"]
@@ -27,16 +27,16 @@ package enum ManifestColumns {
         "cfg",
         "cfg_scale", "frame_stride", "motion_bucket_id",
     ]
-    /// Every name that tells a header from a title.
+    /// The headers by which a header row is told apart from a title or a row of data.
     static let known = Set(
         id + category + prompt + image + video + reference + objects + scene + motion
             + ["metric", "value", "score", "rating", "judge", "rater"])
 
-    /// Columns that say "a file" and leave its kind to the extension.
+    /// Headers of columns that may hold images or videos. The file's extension decides.
     static let eitherKind: Set<String> = ["input", "file", "path", "filename", "file_name"]
 
-    /// Lower case with underscores: `First Frame` is `first_frame`. Columns such as `image_file_name`, as the Hugging Face
-    /// hub has them, mean what stands before `_file_name`.
+    /// Returns a header in lower case with underscores: `First Frame` becomes `first_frame`. Hugging Face headers such as
+    /// `image_file_name` become the role that precedes `_file_name`.
     package static func normalized(_ name: String) -> String {
         let plain = String(name.lowercased().map { $0 == " " || $0 == "-" ? "_" : $0 })
         guard let end = ["_file_name", "_filename"].first(where: plain.hasSuffix) else { return plain }
@@ -49,7 +49,8 @@ package enum ManifestColumns {
         return names("video", "clip", "output", "generated") ? "video" : plain
     }
 
-    /// ` (did you mean “caption”?)` where a column nearly has one of the names, else nothing.
+    /// Returns a hint such as ` (did you mean “caption”?)` if a column nearly has one of the names, and otherwise an empty
+    /// string.
     package static func nearest(_ names: [String], in columns: [String]) -> String {
         let near = columns.first { !NearestNames.nearest(to: normalized($0), in: names).isEmpty }
         return near.map { " (did you mean “\($0)”?)" } ?? ""

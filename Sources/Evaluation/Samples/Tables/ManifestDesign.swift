@@ -34,7 +34,7 @@ struct ManifestDesign {
         nameVideos()
     }
 
-    /// `index` counts the videos of a sample, unless it counts the rows.
+    /// The headers to read the seed from, in order of precedence. `index` comes last if it merely numbers the rows.
     private var seedColumns: [String] {
         guard let index = table.columns.first(where: { $0.name == "index" }),
             records[0].field(ManifestColumns.id) != nil
@@ -42,7 +42,7 @@ struct ManifestDesign {
         return Set(index.cells).count == records.count ? ["seed", "index"] : ["index", "seed"]
     }
 
-    /// Equal for the rows of one sample.
+    /// Returns a key that is equal for all rows of one sample.
     private func sampleKey(_ index: Int) -> [String?] {
         let video = videos[index]
         if let sample = video.row.sample { return [sample] }
@@ -86,7 +86,8 @@ struct ManifestDesign {
                 + "column a factor, write its header as {\(example)}")
     }
 
-    /// A model has most samples at each level of a factor. That is not so for a job id or a measurement.
+    /// Whether a column is an experimental factor: some model has most of its samples at each of the column's values. That is
+    /// not so for a job id or a measurement.
     private func isFactor(_ column: ColumnTable.Column) -> Bool {
         videos.indices.grouped { videos[$0].model }.contains { rows in
             let levels = Set(rows.map { column.cells[$0] }).count
@@ -151,6 +152,7 @@ extension Sample {
     /// The name of its model with the levels of its factors, according to a manifest.
     var variant: String? { row.settings.isEmpty ? model : VariantFolders.name(of: model, row.settings) }
 
-    /// The sample in its manifest, unless a pattern or the folders around several manifests have renamed the video.
+    /// The sample id that its manifest states. It is nil if a pattern or the folders around several manifests have renamed the
+    /// video.
     var statedSample: String? { id == row.sample || id == row.seededName ? row.sample : nil }
 }

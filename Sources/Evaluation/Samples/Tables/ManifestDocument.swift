@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Hashing
 
-/// A table or list of records, whatever its format.
+/// The parsed contents of a CSV, JSON or YAML file, or of a text list of images and prompts, in one common form.
 package struct ManifestDocument: Sendable {
     package var file: String
     package var root: ManifestValue
@@ -76,7 +76,7 @@ package indirect enum ManifestValue: Sendable, Hashable {
     case list([ManifestValue])
     case record(ManifestRecord)
 
-    /// The path of an image or video, which may stand alone in a list.
+    /// The path, if the value is that of an image or video, or a list with only such a path.
     var singleFile: String? {
         switch self {
         case .text(let path) where FileKind(path: path).isMedia: path
@@ -95,7 +95,7 @@ package indirect enum ManifestValue: Sendable, Hashable {
         }
     }
 
-    /// What an error calls it.
+    /// A description of the value for error messages.
     package var kind: String {
         switch self {
         case .null: "nothing"
@@ -108,7 +108,9 @@ package indirect enum ManifestValue: Sendable, Hashable {
 }
 
 extension [ManifestValue] {
-    /// - Parameter name: what errors call one of them.
+    /// Returns the values as records, and throws if one is not a record.
+    ///
+    /// - Parameter name: the noun for one value in error messages, such as "sample".
     package func records(_ name: String, _ file: String) throws -> [ManifestRecord] {
         try enumerated().map { index, value in
             guard case .record(let record) = value else {
@@ -121,7 +123,7 @@ extension [ManifestValue] {
     }
 }
 
-/// Named values with the line they stand on.
+/// A row of a table, or an object in JSON or YAML: named values with their line numbers.
 package struct ManifestRecord: Sendable, Hashable {
     package struct Field: Sendable, Hashable {
         package let name: String
@@ -139,7 +141,7 @@ package struct ManifestRecord: Sendable, Hashable {
     package var file: String
     package var line: Int
     package var fields: [Field]
-    /// Why its cells may be under the wrong headers.
+    /// An error text if the row has more or fewer cells than the header.
     var raggedness: String?
 
     package init(file: String, line: Int, fields: [Field]) {
@@ -160,7 +162,7 @@ package struct ManifestRecord: Sendable, Hashable {
             ?? (lists.count == 1 ? lists[0] : nil)
     }
 
-    /// The rows of `{"ID": {"image": "a.png", …}, …}`; nil for any other record.
+    /// Returns the rows of `{"ID": {"image": "a.png", …}, …}`, or nil for a record of another shape.
     func recordsByID(needsFile: Bool) -> [ManifestRecord]? {
         var rows: [ManifestRecord] = []
         for field in fields {
@@ -177,7 +179,7 @@ package struct ManifestRecord: Sendable, Hashable {
         return needsFile || isKeyedByFiles ? nil : rows
     }
 
-    /// The first column of the list that holds something.
+    /// Returns the field of the first of `names` that is present and not null.
     package func field(_ names: [String]) -> Field? {
         names.lazy.compactMap { name in
             fields.first { $0.column == name && $0.value != .null }
@@ -213,13 +215,13 @@ package struct ManifestRecord: Sendable, Hashable {
             found: found ?? field.value.kind)
     }
 
-    /// That none of some columns is there.
+    /// Returns the error that the record has none of these columns.
     package func lacks(_ names: [String]) -> TestSetError {
         let near = ManifestColumns.nearest(names, in: fields.filter { $0.value != .null }.map(\.name))
         return lacks("a column \(names.joined(separator: ", "))" + near)
     }
 
-    /// - Parameter among: the fields that the error lists; those that hold something unless told otherwise.
+    /// - Parameter among: the fields that the error lists. The default is all that are not null.
     package func lacks(_ expected: String, among: [Field]? = nil) -> TestSetError {
         .missingColumn(
             file: file, line: line, expected: expected,
@@ -227,17 +229,17 @@ package struct ManifestRecord: Sendable, Hashable {
     }
 }
 
-/// Text files as people's editors and spreadsheets leave them.
+/// Reads text files, tolerating the encodings and spaces that editors and spreadsheets write.
 package enum ManifestText {
     package static let extensions = ["csv", "tsv", "json", "jsonl", "ndjson", "yaml", "yml"]
     static let parquet = "parquet"
-    /// Endings of what has to be converted or unpacked.
+    /// The extensions of files that the user must convert or unpack first.
     static let foreign = [parquet, "xlsx", "xls", "ods", "numbers"] + archives
     static let archives = ["tar", "tgz", "gz", "zip", "7z", "rar"]
 
     package static func isTable(_ path: String) -> Bool { (extensions + foreign).contains(path.fileEnding) }
 
-    /// How to convert such a table.
+    /// Returns an error that says how to convert or unpack an unsupported file.
     static func refusal(of file: String) -> TestSetError {
         guard !archives.contains(file.fileEnding) else {
             return .definition(
@@ -250,7 +252,7 @@ package enum ManifestText {
                 : "spreadsheets are not supported; save the table as CSV in UTF-8 and give that file")
     }
 
-    /// Rejects a file of prompts before it is read.
+    /// Rejects a file of prompts that is larger than `limit` bytes, without reading it.
     static func requireSize(of file: String, atMost limit: Int) throws {
         guard let size = FileStamp(path: file)?.size, size > limit else { return }
         throw TestSetError.definition(
@@ -260,9 +262,9 @@ package enum ManifestText {
         )
     }
 
-    /// The text of an input of an experiment, as `text(of:)` reads it.
+    /// Reads a file like `text(of:)`, and records it as an input of the experiment.
     package static func read(_ file: String) throws -> String {
-        // Others may come to lie beside it.
+        // The folder is recorded too, because files may be added to it later.
         for path in [file, file.parentFolder] { FileDigests.current.see(path) }
         if file.fileEnding == "txt" { try requireSize(of: file, atMost: Limits.promptFileBytes) }
         return try text(of: file)
@@ -289,8 +291,8 @@ package enum ManifestText {
         return text
     }
 
-    /// The lines of a plain text. No-break spaces, which word processors put after colons, are spaces; so are the
-    /// breaks inside a paragraph that some copy along.
+    /// Splits a text into lines. No-break spaces, which word processors put after colons, become spaces, and so do line
+    /// separators other than CR and LF.
     package static func lines(_ text: String) -> [String] {
         text.replacing("\u{a0}", with: " ")
             .split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }

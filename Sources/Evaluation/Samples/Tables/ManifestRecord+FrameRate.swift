@@ -3,7 +3,7 @@ import Media
 extension ManifestRecord {
     private static let rateColumns = ColumnRole.fps.headers
 
-    /// The frame rate in the column `fps`; nil if the cell is empty.
+    /// Returns the frame rate in the column `fps`, or nil if the cell is empty or the row has no video.
     ///
     /// - Throws: `TestSetError` for a cell that is no rate, unless the video states its own. Lists of scraped videos
     ///   have all kinds of placeholders there.

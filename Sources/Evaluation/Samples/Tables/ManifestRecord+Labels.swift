@@ -1,8 +1,9 @@
 import Foundation
 
-// A label that no detector or caption can contain would score 0, so cells are reduced to the labels that they mean.
+// Reads object, scene and other labels from a row. Placeholders such as `n/a` and list syntax are removed, because a label that
+// no detector or caption can contain would score 0.
 extension ManifestRecord {
-    /// How people, spreadsheets and pandas write that there is no label.
+    /// The placeholders that people, spreadsheets and pandas write for a missing label.
     private static let noLabel: Set = [
         "n/a", "n.a.", "na", "#n/a", "<na>", "nan", "none", "null", "nil", "unknown", "unlabeled",
         "unlabelled",

@@ -1,6 +1,6 @@
 import Files
 
-// Tables that JSON and YAML write as one record.
+// Extracts the rows from the various ways in which JSON and YAML files store a whole table as one record.
 extension ManifestRecord {
     /// The rows of a record with a field for each column, or with a list of rows for each category; nil for any other.
     ///
@@ -26,7 +26,7 @@ extension ManifestRecord {
         return lists.count == fields.count ? lists : nil
     }
 
-    /// `{"id": ["a", "b"], "prompt": ["…", "…"]}`
+    /// The rows of a record with a list for each column: `{"id": ["a", "b"], "prompt": ["…", "…"]}`.
     private var rowsOfLists: [ManifestRecord]? {
         guard let lists, lists.count > 1, Set(lists.map(\.count)).count == 1,
             fields.contains(where: Self.isHeader), sampleList == nil,
@@ -35,8 +35,8 @@ extension ManifestRecord {
         return lists[0].indices.map { index in row(fields.map(\.name), lists.map { $0[index] }) }
     }
 
-    /// `{"id": {"0": "a", "1": "b"}, "prompt": {"0": "…", "1": "…"}}`, as pandas writes a table by default. A record for each id
-    /// has the same shape, but its headers are inside.
+    /// The rows of `{"id": {"0": "a", "1": "b"}, "prompt": {"0": "…", "1": "…"}}`, as pandas writes a table by default. A table
+    /// with a record for each id has the same shape, but has its headers in the inner records.
     private var rowsOfIndexedColumns: [ManifestRecord]? {
         let columns = fields.compactMap { field -> [Field]? in
             if case .record(let column) = field.value { column.fields } else { nil }
@@ -58,7 +58,7 @@ extension ManifestRecord {
         }
     }
 
-    /// `{"columns": ["id", "prompt"], "data": [["a", "…"], ["b", "…"]]}`
+    /// The rows of `{"columns": ["id", "prompt"], "data": [["a", "…"], ["b", "…"]]}`.
     private var rowsUnderHeader: [ManifestRecord]? {
         guard case .list(let header)? = field(["columns"])?.value,
             case .list(let data)? = field(["data"])?.value
@@ -71,8 +71,8 @@ extension ManifestRecord {
         return rows.count == data.count ? rows : nil
     }
 
-    /// `{"boats": [{"image": …}, …], "cars": […]}`. The name of a list is the category of its rows, or their id if they name no
-    /// file themselves.
+    /// The rows of `{"boats": [{"image": …}, …], "cars": […]}`. The name of a list is the category of its rows, or their id if
+    /// they have neither an id nor a file.
     private var rowsOfGroups: [ManifestRecord]? {
         guard let lists, lists.count > 1, sampleList == nil else { return nil }
         let groups = lists.compactMap { try? $0.records("sample", file) }

@@ -1,7 +1,7 @@
 import Files
 
-/// Decides what each column of a table means: by the user's word, by its header, or else by its cells. Manifests, tables of prompts
-/// and datasets' annotations are all read through it.
+/// Decides what each column of a table means: from `--column`, from its header, or else from its cells. Manifests, tables of
+/// prompts and datasets' annotations are all read through it.
 package struct ManifestRoles {
     /// The columns as they are written.
     let table: ColumnTable
@@ -13,7 +13,7 @@ package struct ManifestRoles {
     private var grouping: ColumnTable.Column?
     /// The roles that a column has regardless of its header.
     private var assigned: [ColumnRole: ColumnTable.Column] = [:]
-    /// The roles that no column gets by its header.
+    /// The roles that are already decided, so that headers no longer matter for them.
     private var closed: Set<ColumnRole> = []
 
     /// Headers of files that are neither the input image nor the video.
@@ -62,7 +62,7 @@ package struct ManifestRoles {
             records)
     }
 
-    /// - Parameter column: nil for none.
+    /// Gives a role to a column, or to no column if `column` is nil.
     mutating func assign(_ role: ColumnRole, to column: ColumnTable.Column?) {
         assigned[role] = column
         if column?.header == grouping?.header { grouping = nil }
@@ -78,7 +78,7 @@ package struct ManifestRoles {
         return table.columns.filter { !taken.contains($0.header) }
     }
 
-    /// Whether only the extensions of its cells have made a column that of the images. Its animations are videos.
+    /// Whether the image column was recognised only by its file extensions. Animated images in it then count as videos.
     var mayHoldAnimations: Bool {
         guard let column = column(of: .image), options.columns[.image] == nil else { return false }
         return !column.isNamed(withOneOf: ["image", "img", "frame", "picture", "photo"])
@@ -130,7 +130,7 @@ package struct ManifestRoles {
     }
 }
 
-// By their cells.
+// Finds the columns of prompts and files by looking at their cells.
 extension ManifestRoles {
     /// - Throws: `TestSetError` if prompts are needed, and several columns are equally likely.
     mutating func findPrompts(key: Int?) throws {
@@ -160,7 +160,7 @@ extension ManifestRoles {
         }
     }
 
-    /// For a table that has no usual column of files.
+    /// Finds the image and video columns of a table that has none with a usual header.
     ///
     /// - Throws: `TestSetError` if several columns hold the same kind.
     mutating func findFiles() throws {
@@ -177,7 +177,8 @@ extension ManifestRoles {
         }
     }
 
-    /// For a table whose rows have a file already. A further column counts if it is the only one whose files exist.
+    /// Finds a further column of files, for a table whose rows already have a file. It must be the only candidate whose files
+    /// exist.
     mutating func findFurtherFiles(exists: (String, ColumnRole) -> Bool) {
         let hasImages = column(of: .image) != nil || column(of: .video)?.holdsImages == true
         let wanted: [ColumnRole] = hasFiles ? [.image] : [.image, .video]
@@ -189,7 +190,7 @@ extension ManifestRoles {
         }
     }
 
-    /// Says which column of a test set became what; nil if every column has its role as its header.
+    /// Returns a line that tells the user the role of each column. Returns nil if every header already equals its role.
     ///
     /// - Parameter key: the column that names the files.
     /// - Parameter moments: the headers that have given starts and ends.
@@ -226,7 +227,8 @@ extension ManifestRoles {
 }
 
 extension ManifestRecord.Field {
-    /// For a list that is as long as that of the prompts. Two numbers under `timestamp` are one moment for both prompts.
+    /// Whether this list, which is as long as the list of prompts, has a moment for each prompt. Two numbers under `timestamp`
+    /// do not: they are the start and end of one moment.
     fileprivate var hasMomentForEachPrompt: Bool {
         guard case .list(let values) = value else { return false }
         let header = MomentHeader(name)
@@ -252,12 +254,12 @@ extension ManifestRecord.Field {
 }
 
 extension ManifestRecord {
-    /// In the table that a run writes, an empty prompt means that there is none.
+    /// Whether the row comes from the `videos.csv` that a run writes. There, an empty prompt means that there is none.
     var isOfWrittenTable: Bool {
         Set(fields.map(\.column)).isSuperset(of: ManifestColumns.ofWrittenTable)
     }
 
-    /// A list of prompts is a sample for each of them.
+    /// Splits a row with a list of prompts into one row for each prompt.
     ///
     /// - Parameter names: the columns that may have the list.
     func oneForEachPrompt(in names: [String]) -> [ManifestRecord] {

@@ -23,7 +23,7 @@ enum ParquetConversion {
             table.to_json(file.with_suffix(".jsonl"), orient="records", lines=True)
         """
 
-    /// The command also converts the other shards in the file's folder.
+    /// Returns a message with the conversion command, which also converts the other shards in the file's folder.
     static func advice(for file: String) -> String {
         let folder = file.parentFolder.isEmpty ? "." : file.parentFolder
         let files = ShellText.quoted(folder) + "/*." + ManifestText.parquet

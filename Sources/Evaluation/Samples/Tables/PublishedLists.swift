@@ -1,13 +1,13 @@
 import Files
 import Foundation
 
-/// Test sets in the forms in which image-to-video models publish theirs.
+/// Reads the list formats in which the repositories of image-to-video models publish their test sets.
 enum PublishedLists {
-    /// Stands between image and prompt in the lists of I2VGen-XL.
+    /// The separator between image and prompt in the lists of I2VGen-XL.
     static let mark = "|||"
 
-    /// `image.jpg|||A prompt` in each line, or a form of `PromptLine`; lines that begin with `#` are comments. nil for a text
-    /// that names no images.
+    /// Parses lines such as `image.jpg|||A prompt`, or those that `PromptLine` reads. Lines that begin with `#` are comments.
+    /// Returns nil for a text that names no images.
     static func lines(_ text: String, file: String) -> ManifestValue? {
         guard text.contains(mark) else {
             return PromptLine.records(text, file: file).map { .list($0.map { .record($0) }) }
@@ -20,7 +20,7 @@ enum PublishedLists {
             })
     }
 
-    /// `["image.jpg", "a prompt"]`, as in the lists of AnimateAnything; nil for anything else.
+    /// Converts `["image.jpg", "a prompt"]`, as in the lists of AnimateAnything, to a record. Returns nil for anything else.
     static func pair(_ value: ManifestValue, file: String) -> ManifestValue? {
         guard case .list(let pair) = value, pair.count == 2, case .text(let image) = pair[0],
             case .text(let prompt) = pair[1], FileKind(path: image).isMedia
@@ -41,8 +41,8 @@ enum PublishedLists {
                 ]))
     }
 
-    /// Lists of one length beside each other, as in the configurations of ConsistI2V: `prompts`, `path_to_first_frames`. nil
-    /// where no list names files.
+    /// Makes rows of parallel lists, such as `prompts` and `path_to_first_frames` in the configurations of ConsistI2V. Returns
+    /// nil if no list names files.
     ///
     /// Throws: `TestSetError` for lists that do not fit each other.
     static func columns(_ record: ManifestRecord) throws -> [ManifestRecord]? {

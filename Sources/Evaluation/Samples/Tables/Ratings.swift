@@ -1,21 +1,21 @@
 import Files
 import Foundation
 
-/// A table of numbers that other tools or people gave to videos: with a row for each, or with a column for each metric.
+/// A table of scores that other tools or human raters gave to videos. It has a row for each score, or a column for each metric.
 ///
 /// Columns: the video (a file, or a name that its sample goes by), `metric` and `value`, or one named like every metric;
 /// optionally `judge`, the model and `index`. A column of text is no metric.
 package struct Ratings: Sendable {
     struct Rating: Sendable {
         var line: Int
-        /// The header of its value.
+        /// The header of the column that holds the value.
         var column: String
         var video: String
         var model: String?
         var index: Int?
         var metric: String
         var judge: String?
-        /// nil for an empty cell.
+        /// The score, or nil for an empty cell.
         var value: Double?
     }
 
@@ -27,7 +27,7 @@ package struct Ratings: Sendable {
     private static let judge = ["judge", "rater", "annotator", "tool"]
     private static let index = ["index", "seed"]
     private static let video = ManifestColumns.video + ["sample", "name", "id"]
-    /// How spreadsheets and statistics programs write that there is no value.
+    /// The placeholders that spreadsheets and statistics programs write for a missing value.
     private static let absent = ["", "na", "n/a", "nan", "null", "none", "-", "–"]
 
     /// - Parameter options: the roles that the user states for columns.
@@ -67,7 +67,7 @@ package struct Ratings: Sendable {
         }
     }
 
-    /// As the table spells them.
+    /// The names of the metrics that have values, as the table spells them.
     package var metrics: [String] { all.filter { $0.value != nil }.map(\.metric).uniqued() }
 
     package func judges(of metric: String) -> [String] {
@@ -78,7 +78,7 @@ package struct Ratings: Sendable {
         .badField(file: file, line: rating.line, column: rating.column, expected: expected, found: found)
     }
 
-    /// With the usual headers of their roles.
+    /// Reads the rows, and renames their columns to the usual headers of their roles.
     private static func records(in file: String, _ stated: InputOptions) throws -> [ManifestRecord] {
         let document = try ManifestDocument(file: file)
         let records = try VBenchResults.records(in: document.root) ?? document.records()
@@ -120,7 +120,7 @@ package struct Ratings: Sendable {
         var text: String?
     }
 
-    /// One where a column names the metric, else one for each of `columns`.
+    /// Returns a row's scores: one if a column names the metric, and otherwise one for each of `columns`.
     private static func cells(in record: ManifestRecord, of columns: [String]) throws -> [Cell] {
         func has(_ names: [String]) -> Bool { record.fields.contains { names.contains($0.column) } }
         func cell(_ names: [String], _ metric: String) throws -> Cell {
@@ -142,7 +142,7 @@ package struct Ratings: Sendable {
     }
 }
 
-/// Names that people type again and again, each in the spelling that came first: `Naturalness` for `naturalness `.
+/// Unifies the spellings of a hand-typed name. The first one wins: after `Naturalness`, `naturalness ` becomes `Naturalness`.
 private struct Spellings {
     private var first: [String: String] = [:]
 
@@ -156,11 +156,11 @@ private struct Spellings {
     }
 }
 
-/// Numbers of one column as people and spreadsheets write them: `4.5`, or `4,5` where decimals have commas.
+/// Parses numbers as people and spreadsheets write them: `4.5`, or `4,5` where decimals have commas.
 private struct WrittenNumbers {
     private let hasDecimalCommas: Bool
 
-    /// - Parameter texts: all numbers of the column. One like `4,5` tells what `1,234` is.
+    /// - Parameter texts: all numbers of the table. One like `4,5` shows that the comma in `1,234` is a decimal mark.
     init(_ texts: some Sequence<String>) {
         hasDecimalCommas = texts.contains { text in
             guard let (whole, digits) = Self.parts(Self.plain(text), at: ",") else { return false }
@@ -168,7 +168,7 @@ private struct WrittenNumbers {
         }
     }
 
-    /// nil for a text that is no number, and for one that may be either of two, such as `1,234`.
+    /// Returns nil for a text that is not a number, or that is ambiguous, such as `1,234`.
     func value(of text: String) -> Double? {
         let text = Self.plain(text)
         if let (whole, digits) = Self.parts(text, at: ",") {
@@ -185,12 +185,12 @@ private struct WrittenNumbers {
         return Double(text).flatMap { $0.isFinite ? $0 : nil }
     }
 
-    /// Digits and signs as on a Western keyboard.
+    /// Converts full-width digits and the Unicode minus sign to ASCII.
     private static func plain(_ text: String) -> String {
         text.precomposedStringWithCompatibilityMapping.replacing("−", with: "-")
     }
 
-    /// `1,234` as `1` and `234`; nil without exactly one mark between digits.
+    /// Splits `1,234` into `1` and `234`. Returns nil unless there is exactly one mark between digits.
     private static func parts(_ text: String, at mark: Character) -> (whole: String, digits: String)? {
         let parts = text.split(separator: mark, omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 2, parts[1].wholeMatch(of: #/[0-9]+/#) != nil,

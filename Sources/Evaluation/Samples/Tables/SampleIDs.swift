@@ -3,13 +3,16 @@ import Media
 import Records
 
 /// Makes the ids of a table's samples unique.
+///
+/// Files of the same name are named by their paths (`cat/1`, `dog/1`). Moments of one video get their start (`clip@12s`), and
+/// further prompts for one image get a number (`boat (2)`).
 struct SampleIDs {
     private let records: [ManifestRecord]
-    /// By sample, unless a column names it: the path of its file, without the extension.
+    /// The path of each sample's file, without the extension. It is nil if a column gives the id.
     private var paths: [String?]
     private let mayLackFiles: Bool
 
-    /// - Parameter paths: of the samples' files, below the table or the folder of the data.
+    /// - Parameter paths: the samples' files, relative to the table or the folder of the data.
     /// - Parameter mayLackFiles: whether rows whose files are absent will be dropped. Their ids may then repeat.
     init(_ records: [ManifestRecord], paths: [String], mayLackFiles: Bool = false) {
         self.records = records
@@ -24,10 +27,10 @@ struct SampleIDs {
         try tellApart(&videos, paths: paths, areFinished: true)
     }
 
-    /// For a test set. Samples also get the ids that earlier versions gave them.
+    /// Makes the ids of a test set unique. It also records the ids under older naming schemes, which stored results may use.
     ///
     /// - Parameter writtenPaths: the paths before they were made portable.
-    /// - Parameter naming: nil for today's ids.
+    /// - Parameter naming: the older scheme to use, or nil for the current one.
     func tellApart(
         _ samples: inout [Sample], writtenPaths: [String]? = nil, as naming: VideoRow.FormerNaming?
     ) throws {
@@ -56,7 +59,7 @@ struct SampleIDs {
         for index in samples.indices { samples[index].useID(of: naming) }
     }
 
-    /// A column of ids gets none if it names the rows, and not their videos.
+    /// Returns a suffix such as `@12s` for each sample. It is empty if the table gives the row an id of its own.
     private func momentSuffixes(of samples: [Sample]) -> [String] {
         var suffixes = samples.map { _ in "" }
         guard samples.contains(where: { $0.moment != nil }) else { return suffixes }
@@ -74,12 +77,12 @@ struct SampleIDs {
     }
 
     private func tellApart(_ samples: inout [Sample], paths: [String?], areFinished: Bool = false) throws {
-        // Files of one name in several folders go by their paths.
+        // Files of the same name in different folders are named by their paths.
         func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
         for indices in namesakes() where indices.allSatisfy({ paths[$0] != nil }) {
             for index in indices { samples[index].id = paths[index] ?? "" }
         }
-        // One picture may be asked for with several prompts.
+        // One image may have several prompts.
         for indices in namesakes() {
             // Several annotators may describe a moment in the same words.
             let areMoments = indices.allSatisfy { samples[$0].row.moment?.certainty ?? .faint > .faint }
@@ -100,13 +103,13 @@ struct SampleIDs {
     }
 }
 
-// What follows the name of a file that has several rows.
+// The suffixes that tell apart several rows of one file.
 extension SampleIDs {
-    /// Nothing for the first row, then ` (2)` and so on.
+    /// Returns an empty suffix for the first row, then ` (2)` and so on.
     static func suffix(ofRow number: Int) -> String { number == 0 ? "" : " (\(number + 1))" }
 
-    /// `@100`, `@12s` or `@12500ms`, and nothing for a start at 0. The end follows where it alone tells moments apart.
-    /// So an id does not depend on the order of the rows.
+    /// Returns a suffix for each moment: `@100`, `@12s`, `@12500ms`, or none for a start at 0. The end is added if several
+    /// moments have the same start. An id therefore does not depend on the order of the rows.
     static func suffixes(of moments: [Moment?]) -> [String] {
         let byStart = Dictionary(grouping: Set(moments.compactMap(\.self)), by: \.start)
         return moments.map { moment in
@@ -122,7 +125,7 @@ extension SampleIDs {
         }
     }
 
-    /// The same, numbered where they repeat.
+    /// Returns `suffixes(of:)`, with a number added to each repeated suffix.
     static func uniqueSuffixes(of moments: [Moment?]) -> [String] {
         var counts: [String: Int] = [:]
         return suffixes(of: moments).map { ofMoment in
@@ -143,6 +146,6 @@ extension SampleIDs {
 extension Sample {
     var hasAllFiles: Bool { files.allSatisfy { MediaPath($0).exists } }
 
-    /// - Parameter naming: nil keeps today's id.
+    /// Switches to the id under an older naming scheme. With nil, the current id stays.
     mutating func useID(of naming: VideoRow.FormerNaming?) { id = naming.flatMap { row.formerIDs[$0] } ?? id }
 }

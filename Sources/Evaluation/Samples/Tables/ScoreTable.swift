@@ -4,13 +4,14 @@ import Foundation
 /// The ratings of a table, matched with the samples of a test set as in `VideoMatch`.
 package struct ScoreTable: Sendable {
     package struct Entry: Sendable, Hashable {
-        /// That of the video that the row names, else what the table says, the row's folder, or the table's name.
+        /// The variant of the video that the row names. For an unknown video, it comes from the model column, the video's
+        /// folder or the table's name.
         package var variantID: String
         package var sample: String
         /// Number of the video among those of its sample, starting at 0.
         package var index: Int
         package var metric: String
-        /// Who or what gave the value; nil if the table does not say.
+        /// The rater or tool that gave the value, if the table says so.
         package var judge: String?
         package var value: Double
         /// The video, if it is on this machine.
@@ -95,7 +96,7 @@ package struct ScoreTable: Sendable {
         }
     }
 
-    /// People who type names differ in capitals.
+    /// Returns the ratings with one spelling for video names that differ only in letter case, as hand-typed names do.
     private static func withEqualSpellings(_ table: Ratings, among samples: [Sample]) -> [Ratings.Rating] {
         var ratings = table.all
         guard Set(samples.map { $0.id.lowercased() }).count == samples.count else { return ratings }

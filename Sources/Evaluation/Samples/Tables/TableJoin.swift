@@ -2,13 +2,13 @@ import Files
 import Foundation
 import Records
 
-/// Gives the samples of a test set their rows from lists of prompts. The samples keep their ids, and so their seeds.
+/// Joins the samples of a test set with their rows in tables of prompts. The samples keep their ids, and so their seeds.
 struct TableJoin {
     var remarks = TableRemarks()
-    /// By id: what a sample becomes. An image with several rows becomes several samples.
+    /// The samples that replace each original sample, by its id. An image with several rows becomes several samples.
     private var described: [String: [Sample]] = [:]
 
-    /// Of the scanned folder, which may have a table in each of its subfolders.
+    /// The index of the scanned folder. It is cached, because each subfolder may have a table.
     private var treeIndex: FileIndex?
 
     /// The images and videos that rows have named.
@@ -43,7 +43,7 @@ struct TableJoin {
         guard !tables.isEmpty else { return false }
         let index = self.index(of: tree) ?? FileIndex(paths, below: root)
 
-        // The rows of one sample in one table.
+        // Each part holds the rows that one table has for one sample.
         var parts: [[Sample]] = []
         for var table in tables {
             try table.locateFiles(in: index, keepsIDs: false, options)
@@ -106,7 +106,7 @@ struct TableJoin {
         if report.rule?.isExact != true || reading?.kind == PromptReading.Kind.none {
             remarks.isUncertain = true
         }
-        // A mapping of names to prompts has no columns, and is a table all the same.
+        // A mapping of names to prompts counts as a table, although it has no columns.
         if reading?.kind != PromptReading.Kind.none, tables.contains(where: ManifestText.isTable),
             prompted.contains(where: \.hasPrompt)
         {
@@ -162,7 +162,8 @@ extension TestSetTable {
         roles.column(of: .prompt) != nil || roles.hasOnlyCategories || hasMoments
     }
 
-    /// Bare numbers that fit most files may count from another start.
+    /// Whether the keys may be numbers that count from another start than the files, so that a few rows and a few files are
+    /// unmatched.
     fileprivate func mayBeShifted(among samples: Int) -> Bool {
         let listed = Set(rows.map(\.file)).count
         return key?.holdsFiles != true && listed < samples && (1...samples).contains(absentRows)
@@ -196,7 +197,7 @@ extension TestSetError {
         }
     }
 
-    /// Without the answers to a question, which have not been tried.
+    /// The error's text, without the suggested answers of a question, because those have not been checked.
     fileprivate var problem: String {
         if case .question(let question) = self { question.problem } else { description }
     }

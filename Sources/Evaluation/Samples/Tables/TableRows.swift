@@ -12,10 +12,10 @@ struct TableRows {
     private(set) var skipped = 0
     private var hasTitles = true
 
-    /// So many rows show what the columns hold.
+    /// The number of rows that are inspected to find out what the columns hold.
     static let inspected = 500
 
-    /// The columns of a table without a header are called 1, 2 and so on.
+    /// Reads a table. If it has no header, its columns are called 1, 2 and so on.
     ///
     /// - Parameter namesPaths: whether its cells are paths, so that a first row without one is a header.
     init(file: String, namesPaths: Bool) throws {
@@ -39,7 +39,8 @@ struct TableRows {
         records.insert(ManifestRecord(file: file, line: line, fields: fields), at: 0)
     }
 
-    /// A dataset's table may have a million rows, of which the user has a few files.
+    /// Keeps the first `inspected` rows, and later rows only if they name a known file. A dataset's table may have a million
+    /// rows, while the user has only a few of its files.
     mutating func keepRows(naming files: FileIndex, _ options: InputOptions) {
         let others = records.dropFirst(Self.inspected)
         let kept = others.filter { $0.namesFile(of: files) }
@@ -86,7 +87,8 @@ struct TableRows {
 }
 
 extension ManifestRecord {
-    /// Test sets for several input images have a list also where there is only one.
+    /// The record with each list of a single file replaced by that file. Test sets for several input images use a list even for
+    /// one.
     fileprivate var withSingleFilesAsText: ManifestRecord {
         var record = self
         var index = 0
@@ -102,7 +104,7 @@ extension ManifestRecord {
     /// Whether a cell is a list of moments as Python prints it, such as `[['0:00:14.5', '0:00:27.0']]`.
     fileprivate var hasPrintedPairs: Bool { fields.contains { !$0.printedPairs.isEmpty } }
 
-    /// Makes lists of such a cell and of the printed list of prompts that belongs to it.
+    /// Parses a printed list of moments, and the printed list of prompts that belongs to it, into list values.
     fileprivate func readingPrintedLists(prompts names: [String]) -> ManifestRecord {
         guard let moments = fields.firstIndex(where: { !$0.printedPairs.isEmpty }), let listed = field(names),
             let prompts = fields.firstIndex(of: listed), let text = listed.value.singleText,
@@ -175,7 +177,7 @@ extension FileIndex {
                 clips[source, default: []].append(path)
             }
         }
-        // More files of one name are a counter.
+        // If more files share a name, their numbers are a counter and not times.
         let mostClipsOfVideo = 50
         for (source, paths) in clips.sorted(by: { $0.key < $1.key })
         where paths.count <= mostClipsOfVideo && !source.hasSuffix("/") {

@@ -3,7 +3,7 @@ import Records
 
 // Several tables that together describe a folder, such as one for each category.
 extension TestSetTable {
-    /// Reads those of the tables whose cells name some of the paths.
+    /// Reads the tables among `files` whose cells name some of the paths.
     ///
     /// - Throws: `TestSetError` if one of several cannot be parsed, because its samples would be missing.
     static func all(in files: [String], naming paths: [String], below root: String, options: InputOptions)
@@ -56,7 +56,8 @@ extension TestSetTable {
         return rests.map { $0.dropLast(end).joined(separator: "_") }
     }
 
-    /// By table: the paths in the folders that its label names best, or else those that no label names. nil if none names a folder.
+    /// Returns the paths that each table may describe: those in the folders that best match its label, or else those in folders
+    /// that match no label. Returns nil if no label matches a folder.
     private static func scopes(of labels: [String], among paths: [String], below root: String) -> [[String]]?
     {
         let folders = paths.grouped(by: \.parentFolder)
@@ -88,12 +89,12 @@ extension [TestSetTable] {
 struct ListedFiles {
     /// Images, videos and folders of frames in any column.
     private(set) var all: Set<String> = []
-    /// The one that each row's sample is named after.
+    /// The main file of each row, after which its sample is named.
     private(set) var ofSamples: Set<String> = []
 
     init() {}
 
-    /// What is wrong with the tables is reported when their rows are joined with the samples.
+    /// Ignores errors in the tables. They are reported later, when the rows are joined with the samples.
     init(in tree: FileTree, options given: InputOptions) {
         // The rows name their files also while it is unclear which column has the prompts.
         var options = given

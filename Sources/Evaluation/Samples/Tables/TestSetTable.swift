@@ -4,7 +4,7 @@ import Hashing
 import Media
 import Records
 
-/// What a test set says about its tables.
+/// The notes, warnings and facts that are collected while the tables of a test set are read.
 struct TableRemarks: Sendable {
     var notes: [String] = []
     var warnings: [String] = []
@@ -20,7 +20,7 @@ struct TableRemarks: Sendable {
     var describedFiles: Set<String> = []
     /// The names of the files in unused columns, such as masks or last frames.
     private(set) var furtherFiles: Set<String> = []
-    /// By the note that describes the columns of a table: their headers.
+    /// The headers of each table, keyed by the note that describes its columns.
     private var describedHeaders: [String: [String]] = [:]
 
     init() {}
@@ -43,7 +43,7 @@ struct TableRemarks: Sendable {
         furtherFiles = Set(cells.compactMap { $0?.fileName })
     }
 
-    /// Of tables with equal headers, only the first is described.
+    /// Merges the remarks of another table. If tables have equal headers, only the first one's columns are described.
     mutating func add(_ other: TableRemarks) {
         for note in other.notes {
             if let headers = other.describedHeaders[note] {
@@ -62,14 +62,15 @@ struct TableRemarks: Sendable {
     }
 }
 
-/// A table whose files are in a folder of their own. Its rows are read like those of a manifest.
+/// A table whose rows name files in a separate data folder. Once its rows are matched with files, they are read like a
+/// manifest's.
 struct TestSetTable {
     struct Row {
         /// The file that the row was matched with.
         var file: String
         var record: ManifestRecord
         var moment: ListedMoment?
-        /// What its cells name, as far as that was found.
+        /// The files that its cells name and that were found, by role.
         var files: [ColumnRole: String] = [:]
         /// A cell whose file is missing, although other rows have theirs.
         var missing: String?
@@ -78,7 +79,7 @@ struct TestSetTable {
     private(set) var rows: [Row]
     private(set) var roles: ManifestRoles
     private(set) var key: ColumnTable.Column?
-    /// The number of rows without a file, and the names in the first of them.
+    /// The number of rows without a file. `absentNames` has examples of their names.
     private(set) var absentRows = 0
     private var absentNames: [String] = []
     private var momentColumns: MomentColumns?
@@ -87,7 +88,7 @@ struct TestSetTable {
     var file: String { roles.table.file }
     var hasMoments: Bool { rows.contains { $0.moment?.certainty ?? .faint >= .plain } }
 
-    /// Finds the file of each row by its name. nil for a list without columns, and if no column has such names.
+    /// Finds the file of each row by its name. Returns nil for a list without columns, and if no column has such names.
     private init?(matching file: String, with files: FileIndex, options: InputOptions) throws {
         guard options.match != .order, var written = try? TableRows(file: file, namesPaths: false) else {
             return nil
@@ -107,20 +108,21 @@ struct TestSetTable {
         absentNames = zip(found.files, column.cells).compactMap { file, name in file == nil ? name : nil }
     }
 
-    /// The same, with the rows' moments.
+    /// Finds the file of each row by its name, and reads the rows' moments.
     init?(file: String, naming files: FileIndex, options: InputOptions) throws {
         try self.init(matching: file, with: files, options: options)
         try readMoments()
     }
 
-    /// The same, but nil for a table whose names or prompts are unclear. The matcher says why, after it has tried its other rules.
+    /// Works like `init(file:naming:options:)`, but returns nil if the table's names or prompts are unclear. The matcher
+    /// reports the reason after it has tried its other rules.
     init?(ifReadable file: String, naming files: FileIndex, options: InputOptions) throws {
         guard let table = try? TestSetTable(matching: file, with: files, options: options) else { return nil }
         self = table
         try readMoments()
     }
 
-    /// For rows that were matched by similar names or by their order, and have given their prompts.
+    /// Takes rows that were already matched with files, by similar names or by their order.
     ///
     /// - Precondition: there is a row.
     init(matched: [Row], key header: String?, options: InputOptions) throws {
@@ -135,13 +137,13 @@ struct TestSetTable {
         try readMoments()
     }
 
-    /// Before the rows get the usual headers.
+    /// Reads each row's moment. It must run before the columns are renamed to the usual headers.
     private mutating func readMoments() throws {
         momentColumns = try MomentColumns(roles, records: rows.map(\.record))
         for index in rows.indices { rows[index].moment = momentColumns?.moment(in: rows[index].record) }
     }
 
-    /// For the rows that state none.
+    /// Gives every row this category, unless the table has a category column.
     mutating func setDefaultCategory(_ category: String) {
         guard roles.column(of: .category) == nil else { return }
         for (index, row) in rows.enumerated() {
@@ -172,7 +174,7 @@ struct TestSetTable {
             return MediaPath(path).exists && Self.fits(path, role) ? path : nil
         }
         if !keepsIDs || roles.column(of: .id)?.holdsFiles == true { roles.assign(.id, to: nil) }
-        // The videos in the table of a run are no real ones.
+        // The videos in a run's `videos.csv` are generated, so they must not become reference videos.
         if rows[0].record.isOfWrittenTable, options.columns[.video] == nil { roles.assign(.video, to: nil) }
         roles.findFurtherFiles { locate($0, as: $1) != nil }
         for (row, record) in roles.renamed(rows.map(\.record)).enumerated() { rows[row].record = record }
@@ -208,7 +210,7 @@ struct TestSetTable {
         }
     }
 
-    /// An animation fits every role: as an image, it gives its first frame.
+    /// Whether a file's kind suits a role. An animation fits every role: as an image, it gives its first frame.
     private static func fits(_ path: String, _ role: ColumnRole) -> Bool {
         role == .image ? FileKind(path: path) == .image : FileKind(reading: path) != .image
     }

@@ -1,6 +1,6 @@
-/// VBench's `eval_results.json`: for each dimension, its total and a list with the result of every video.
+/// Reads VBench's `eval_results.json`, which has a total for each dimension and a list with the result of every video.
 enum VBenchResults {
-    /// Rows with the columns `video`, `metric` and `value`; nil for any other document.
+    /// Returns rows with the columns `video`, `metric` and `value`, or nil for any other document.
     static func records(in root: ManifestValue) throws -> [ManifestRecord]? {
         guard case .record(let dimensions) = root, !dimensions.fields.isEmpty else { return nil }
         var rows: [ManifestRecord] = []

@@ -1,7 +1,8 @@
 import Files
 import Media
 
-/// A cell that the videos of a sample share, unless they came with different ones.
+/// One input of a sample, such as its prompt or a label. All videos of the sample share it, unless they came with different
+/// values.
 struct InputCell: Sendable {
     let noun: String
     let value: any WritableKeyPath<Sample, String?> & Sendable
@@ -18,7 +19,7 @@ struct InputCell: Sendable {
         InputCell(noun: "style labels", value: \.anyLabels.style),
         InputCell(noun: "action labels", value: \.anyLabels.action),
     ]
-    /// Those that tell samples apart.
+    /// The inputs that tell samples apart: prompt, input image and reference video.
     static let identifying = all.prefix(3)
 
     /// The different values, including nil. Files are compared by their contents.
@@ -75,7 +76,8 @@ extension VideoTable {
         return samples.sorted { NaturalOrder.precedes($0.id, $1.id) }
     }
 
-    /// The videos of some samples, each with the whole row of its sample.
+    /// Returns the rows of the given samples, each filled in with its sample's inputs. Inputs in which the videos differ are
+    /// kept.
     package func completed(by samples: [Sample]) -> VideoTable {
         let shared = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         let completed = rows.compactMap { row -> Row? in
@@ -83,7 +85,7 @@ extension VideoTable {
             sample.video = row.video
             sample.framesPerSecond = row.found.framesPerSecond
             for cell in row.ownCells { sample[keyPath: cell.value] = row.found[keyPath: cell.value] }
-            // What comes from another model's video is only as certain as the pair.
+            // An input taken from another model's video is only as certain as the match between the two videos.
             for link in VideoRow.Link.allCases {
                 sample.row.origins[link] = row.found.row.origins[row.found[link] == nil ? .sample : link]
             }
@@ -96,7 +98,7 @@ extension VideoTable {
 }
 
 extension ImportedModel {
-    /// Its videos of some samples.
+    /// Returns a table row for each of the model's videos of the given samples.
     package func rows(of samples: [Sample]) -> [VideoTable.Row] {
         let bySample = Dictionary(grouping: videos, by: \.sample)
         return samples.flatMap { sample in
@@ -114,7 +116,8 @@ extension ImportedModel {
 }
 
 extension Sample {
-    /// A test set's sample as a finished video has it.
+    /// This test set sample as the inputs of a finished video. Its own video becomes the reference, and all links count as
+    /// stated.
     package var asStatedInputs: Sample {
         var inputs = self
         inputs.reference = reference ?? video
@@ -123,10 +126,10 @@ extension Sample {
         return inputs
     }
 
-    /// Equal for equal files.
+    /// The hash of the input image, or its path if it cannot be read.
     var imageContents: String? { (try? image.map(FileHash.of)) ?? image }
 
-    /// A picture beside a video may be that video's own first frame.
+    /// The input image, unless it was only guessed. An image next to a video may be that video's own first frame.
     fileprivate var certainImage: String? {
         get { imageGuess == nil ? image : nil }
         set { image = newValue }

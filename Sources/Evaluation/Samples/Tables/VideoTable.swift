@@ -2,7 +2,8 @@ import Files
 import Foundation
 import Media
 
-/// Which model, sample and seed each finished video has, and what it is scored with. Its text is a manifest.
+/// The table of finished videos: the model, sample and seed of each, and the inputs that it is scored with. It is saved as
+/// `videos.csv`, which can be read back as a manifest.
 package struct VideoTable: Sendable {
     package struct Row: Sendable {
         /// The variant's name in reports.
@@ -10,11 +11,11 @@ package struct VideoTable: Sendable {
         package var label: VariantLabel?
         /// The seed in its name or its manifest.
         var namedSeed: Int?
-        /// Which of its sample's videos it is.
+        /// The video's number among those of its sample.
         package var seed = 0
-        /// The sample as this video has it. Its id is empty if the video has none.
+        /// The sample with the inputs for this video. Its id is empty if the video matches no sample.
         package var sample: Sample
-        /// The video under its own name, with only what came with it.
+        /// The video as it was found, before matching: with its own name as the id, and only the inputs that came with it.
         package var found: Sample
         /// The cells in which the videos of its sample disagree.
         var ownCells: [InputCell] = []
@@ -65,7 +66,7 @@ package struct VideoTable: Sendable {
         }
     }
 
-    /// Numbers the videos of each sample. Returns what becomes of models whose seeds differ.
+    /// Numbers the videos of each sample. Returns a note for the user if the models' seeds differ.
     mutating func numberSeeds() -> String? {
         var samples = Numbering<String>()
         let matched = models.map { modelRows in modelRows.filter { rows[$0].hasSample } }
@@ -82,7 +83,7 @@ package struct VideoTable: Sendable {
     /// The positions of each model's rows.
     package var models: [[Int]] { rows.indices.grouped { rows[$0].model } }
 
-    /// The same for each seed of each model. A counter starts again in each of them.
+    /// The positions of the rows for each seed of each model. A counter in file names starts again in each such series.
     package var series: [[Int]] {
         models.flatMap { modelRows in
             let seeds = modelRows.grouped { rows[$0].seed }
@@ -154,7 +155,7 @@ extension VideoTable {
             .joined()
     }
 
-    /// A leading space keeps a spreadsheet from computing a cell, and is ignored when the manifest is read.
+    /// Quotes a cell for CSV. A leading space keeps a spreadsheet from evaluating it as a formula, and is ignored on reading.
     private static func field(_ text: String) -> String {
         let space = text.first.map("=+-@#".contains) == true ? " " : ""
         guard !space.isEmpty || text.containsASCII(anyOf: "\",;|\t\r\n") else { return text }

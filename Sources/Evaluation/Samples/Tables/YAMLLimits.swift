@@ -4,7 +4,7 @@ private import CYaml
 ///
 /// Reads one event at a time, so that memory does not grow with what the file would become.
 struct YAMLLimits {
-    /// Of a node with all aliases in it replaced.
+    /// The size and depth of a node after all aliases in it are expanded.
     private struct Extent {
         /// Bytes of text, and `nodeBytes` for each node.
         var size = YAMLLimits.nodeBytes
@@ -18,7 +18,7 @@ struct YAMLLimits {
 
     private static let depthLimit = 64
     private static let nodeBytes = 64
-    /// What all aliases of a file may add: about 250,000 short values.
+    /// The most bytes that all aliases of a file may add, which is about 250,000 short values.
     private static let expansionLimit = 16 << 20
 
     private let file: String

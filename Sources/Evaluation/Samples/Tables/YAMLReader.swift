@@ -1,12 +1,12 @@
 import Yams
 
-/// YAML through libyaml, with the line of every field.
+/// Parses YAML with libyaml, and keeps the line number of every field.
 package enum YAMLReader {
     static func parse(_ text: String, file: String) throws -> ManifestValue {
         try value(compose(text, file: file), file: file)
     }
 
-    /// The document's nodes with their places. Throws: as `parse`.
+    /// Returns the document's nodes with their positions in the file, and with merge keys resolved.
     package static func compose(_ text: String, file: String) throws -> Node {
         // Word processors put no-break spaces after colons.
         let text = text.replacing(":\u{a0}", with: ": ")
