@@ -12,10 +12,10 @@ struct ConsistI2VOutput {
     struct Video {
         /// The name without the repetition.
         var name: String
-        /// Counted from 1; nil if the prompt has one video.
+        /// The repetition, counted from 1. It is nil if the prompt has one video.
         var repetition: Int?
         var prompt: String
-        /// As the configuration has it: relative to the folder in which the script ran.
+        /// The input image as the configuration names it: relative to the folder in which the script ran.
         var image: String?
     }
 
@@ -26,7 +26,7 @@ struct ConsistI2VOutput {
     private let prompts: [ManifestValue]
     private let images: [ManifestValue]
 
-    /// nil if the file is missing or is not that script's. Many other programs write a `config.yaml`.
+    /// Returns nil if the file is missing or was not written by that script. Many other programs write a `config.yaml`.
     init?(configuration file: String) {
         guard PathKind(at: file) == .file, case .record(let root)? = try? ManifestDocument(file: file).root,
             case .record(let lists)? = root.field(["prompt_kwargs"])?.value,
@@ -38,7 +38,9 @@ struct ConsistI2VOutput {
         self.images = images
     }
 
-    /// - Parameter name: of a file in `sample/`, without its extension.
+    /// Looks up the prompt and the input image of a video.
+    ///
+    /// - Parameter name: the name of a file in `sample/`, without its extension.
     /// - Returns: nil if the script gave no video this name.
     func video(named name: String) -> Video? {
         let parts = name.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)

@@ -1,7 +1,7 @@
 import Files
 import Media
 
-/// How many files were found, used and left out, and why.
+/// Counts the files that were found, used and skipped, with the reasons and notes that the user is shown.
 package struct FileCounts: Sendable, Hashable, Codable {
     /// Why a file is not used.
     package enum Reason: String, Sendable, Hashable, Codable {
@@ -23,7 +23,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
         case undecodable = "video that cannot be read"
         case unsuitable = "video that the metrics cannot use"
         case unmade = "sample without a video"
-        /// By `--include` or `--exclude`.
+        /// The file was skipped because of `--include` or `--exclude`.
         case excluded = "excluded file"
 
         fileprivate func counted(_ count: Int) -> String {
@@ -63,7 +63,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
         private enum CodingKeys: String, CodingKey { case reason, count, paths = "places" }
     }
 
-    /// What is counted: `video`, or `sample` for generation.
+    /// The noun for the counted items: `video`, or `sample` for generation.
     package private(set) var noun: String
     /// Number of visible files, and of hidden files that look like videos or images.
     package internal(set) var seen = 0
@@ -74,9 +74,9 @@ package struct FileCounts: Sendable, Hashable, Codable {
     package private(set) var leftOut: [LeftOut] = []
     /// Assumptions and other notes about the files.
     package private(set) var notes: [String] = []
-    /// What those of the notes affect that change numbers. Earlier versions stored none.
+    /// The facts behind those notes that affect scores. Older databases lack this field.
     private var facts: [ScoreFact]?
-    /// Those of the notes that say how finished videos were understood. A run replaces them with its summary.
+    /// The notes that say how finished videos were interpreted. A run replaces them with its summary.
     package private(set) var explanations: [String] = []
     /// The matches of all folders, until they are described together.
     private var matches: [MatchReport] = []
@@ -87,7 +87,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
 
     init(noun: String) { self.noun = noun }
 
-    /// Files that are named one by one, all of which are used.
+    /// Counts the files of samples that were listed one by one, so that all of them are used.
     package init(of samples: [Sample], noun: String) {
         self.init(noun: noun)
         seen = Set(samples.flatMap(\.files).map { MediaPath($0).file }).count
@@ -106,8 +106,8 @@ package struct FileCounts: Sendable, Hashable, Codable {
         leftOut.filter { [.unreadable, .missing, .misnamed].contains($0.reason) }.reduce(0) { $0 + $1.count }
     }
 
-    /// `42 files seen, 40 videos used, 2 left out: 1 picture (previews/), 1 text (notes.txt)`, with the number of files in
-    /// brackets where frames, captions or images are among them.
+    /// A line such as `42 files seen, 40 videos used, 2 skipped: 1 image (previews/), 1 text file (notes.txt)`. If frames,
+    /// captions or images were used too, the number of used files is added in brackets.
     package var summary: String {
         let reasons = leftOut.map { group in
             let paths = group.paths.prefix(Self.shownPaths).joined(separator: ", ")
@@ -160,7 +160,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
         }
     }
 
-    /// - Parameter path: below the folder that was looked through.
+    /// Counts a skipped file, given by its path below the scanned folder.
     mutating func leaveOut(_ path: String, _ reason: Reason) {
         let folder = path.lastIndex(of: "/").map { String(path[...$0]) } ?? path
         leaveOut(LeftOut(reason: reason, count: 1, paths: [folder]))
@@ -176,9 +176,9 @@ package struct FileCounts: Sendable, Hashable, Codable {
         }
     }
 
-    /// Takes out a sample that turned out to be no video, or another file's.
+    /// Stops counting a sample that turned out not to be one, such as a duplicate.
     ///
-    /// - Parameter reason: nil for what belongs to a video.
+    /// - Parameter reason: why its file is skipped, or nil if the file is still used.
     mutating func dismiss(_ path: String, as reason: Reason?) {
         samples -= 1
         if let reason { leaveOut(path.fileName, reason) }
@@ -216,7 +216,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
         matches.append(match)
     }
 
-    /// One line for the prompts of all models, and one for their images.
+    /// Adds one note on how the prompts of all models were matched, and one for their images.
     mutating func describeMatches() {
         for alike in matches.grouped(by: { [$0.use.rawValue, $0.argument] }) {
             if let text = MatchReport.text(of: alike) { explain(text) }
@@ -237,12 +237,12 @@ package struct FileCounts: Sendable, Hashable, Codable {
 }
 
 extension ImageGuess {
-    /// - Parameter path: of a picture that belongs to a video.
+    /// Guesses from the name of an image next to a video how it relates to that video.
     init(path: String) { self = FileName(path, isPicture: true).isInput ? .firstFrame : .sameName }
 }
 
 extension Sample {
-    /// Its own file; nil for one with a real clip alone.
+    /// The sample's main file: its video, or else its image. It is nil if the sample has only a reference video.
     var file: String? { video.map { MediaPath($0).wholeVideo.withoutRange } ?? image }
 
     /// All files that it names, without their moments.
@@ -252,7 +252,7 @@ extension Sample {
 }
 
 extension String {
-    /// `clip.npy` for `clip.npy#signed`.
+    /// The path without the pixel range of an array: `clip.npy` for `clip.npy#signed`.
     var withoutRange: String {
         let media = MediaPath(self)
         return media.range == nil ? self : media.path(withRange: nil)

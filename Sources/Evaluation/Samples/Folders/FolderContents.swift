@@ -6,19 +6,19 @@ import Media
 /// The files below a folder. Links are followed; folders and videos that are reached twice count once, under their own name.
 struct FileTree {
     struct Folder {
-        /// Below the root and ending in `/`; the root's own is empty.
+        /// The path below the root, ending in `/`. It is empty for the root itself.
         var path: String
         var files: [String]
     }
 
     let root: String
-    /// Names of the folders to look into; nil for all.
+    /// The names of the folders to enter, or nil for all.
     private let entered: Set<String>?
-    /// In natural order of their paths, those without files too.
+    /// All folders, including empty ones, in natural order of their paths.
     private(set) var folders: [Folder] = []
     /// The paths below the root, folder by folder.
     private(set) var files: [String] = []
-    /// What cannot be used whatever it holds, by path below the root.
+    /// The entries that cannot be used, such as broken links and hidden files, with their paths below the root.
     private(set) var unusable: [(path: String, reason: FileCounts.Reason)] = []
 
     /// The results folders that were skipped, apart from that of the running command.
@@ -34,7 +34,7 @@ struct FileTree {
 
     private var visited: Set<Identity> = []
     private var videos: Set<Identity> = []
-    /// Links wait until everything with a name of its own has been seen.
+    /// Symbolic links, which are followed last so that a file is listed under its real name if possible.
     private var links: [(folder: Int, name: String)] = []
 
     init(root: String, entering entered: Set<String>? = nil, entersResults: Bool = false) throws {
@@ -67,7 +67,7 @@ struct FileTree {
 
     func relative(_ path: String) -> String { String(path.dropFirst(root.count + 1)) }
 
-    /// The folders that a path below the root leads through, from the root's on, as `Folder.path` writes them.
+    /// Returns the folders that contain a path, outermost first: `""`, `a/` and `a/b/` for `a/b/c.mp4`.
     static func folders(around path: String) -> [String] {
         path[..<(path.lastIndex(of: "/") ?? path.startIndex)].split(separator: "/")
             .reduce(into: [""]) { $0.append("\($0[$0.count - 1])\($1)/") }
@@ -100,7 +100,7 @@ struct FileTree {
         }
     }
 
-    /// - Parameter isLink: whether to follow a link, for the second time that it is seen.
+    /// - Parameter isLink: whether the entry is a postponed symbolic link, which is now followed.
     private mutating func add(_ name: String, in folder: Int, isLink: Bool = false) {
         let path = folders[folder].path + name
         guard let status = Self.status(absolute(path), followingLinks: isLink) else {
@@ -128,12 +128,12 @@ struct FileTree {
             if !isLink, FileKind(path: name) == .video { videos.insert(status.identity) }
             folders[folder].files.append(name)
             if isLink { folders[folder].files.sort(by: NaturalOrder.precedes) }
-        // Whoever reads from a pipe may wait for ever.
+        // Reading from a pipe may block forever.
         default: unusable.append((path, .special))
         }
     }
 
-    /// Whether a video or picture lies below a folder; caches of many thousand other files are not looked through.
+    /// Whether a folder contains a video or an image. Only 10,000 entries are checked, because caches can be huge.
     private func holdsMedia(_ folder: String) -> Bool {
         FileDigests.current.see(absolute(folder))
         let files = FileManager.default.enumerator(atPath: absolute(folder))
@@ -151,7 +151,7 @@ struct FileTree {
 
 /// Scans skip results folders, so that their pictures and videos never become samples.
 package enum ResultsLocation {
-    /// That of the running command, whose database may be elsewhere.
+    /// The results folder of the running command, whose database may be elsewhere.
     @TaskLocal package static var folder: String?
 
     /// Whether an experiment keeps its report or its generated videos in a folder.
@@ -167,7 +167,8 @@ package enum ResultsLocation {
 /// The videos and pictures below a folder.
 struct FolderContents {
     struct Item {
-        /// Below the root; of a folder of frames without `/` at the end, of a video in an array file with its number.
+        /// The path below the root. A folder of frames has no trailing `/`, and a video in an array file has its number
+        /// appended.
         var path: String
         var files: [String]
 
@@ -184,17 +185,17 @@ struct FolderContents {
 
     /// The names in one folder.
     struct Listing {
-        /// As `FileTree` writes it.
+        /// The folder's path, in the form of `FileTree.Folder.path`.
         var folder: String
         var videos: [String]
         var pictures: [String]
     }
 
     /// - Parameters:
-    ///   - findsFrames: whether folders of frames are looked for; else every picture stands for itself.
-    ///   - leavesOutReal: whether real clips in folders such as `gt` are left out where there are other videos.
+    ///   - findsFrames: whether to detect folders of frames. Otherwise, every image is a separate item.
+    ///   - leavesOutReal: whether reference videos in folders such as `gt` are skipped if there are other videos.
     ///   - listed: the videos and folders of frames that the user's table names.
-    ///   - pattern: the user's, if it may name folders of frames.
+    ///   - pattern: the user's pattern, if it may name folders of frames.
     init(
         _ folders: [FileTree.Folder], of tree: FileTree, findsFrames: Bool, leavesOutReal: Bool = false,
         listed: Set<String> = [], pattern: FieldPattern? = nil
@@ -254,24 +255,25 @@ struct FolderContents {
     /// Replaces the videos by those that a pattern names.
     mutating func keep(_ named: [Item]) { videos = named }
 
-    /// What follows the path of a file to name each of its videos: nothing, or numbers in an array of several.
+    /// Returns the path suffix of each video in a file: a single empty one, or the numbers in an array file with several
+    /// videos.
     static func videos(in file: String) -> [String] {
-        // What cannot be read fails, with its reason, when it is scored.
+        // A file that cannot be read fails later, with its reason, when it is scored.
         guard ["npy", "npz"].contains(file.fileEnding), holdsSeveralVideos(file),
             case .videos(let count)? = try? MediaContents(of: file), count <= Limits.videosInArray
         else { return [""] }
         return (0..<count).map { String(MediaPath.of(video: $0, in: file).dropFirst(file.count)) }
     }
 
-    /// Remembered for each state of the file, so that a repeated command does not open thousands of arrays.
+    /// The answer is cached until the file changes, so that a repeated command does not open thousands of arrays.
     private static func holdsSeveralVideos(_ file: String) -> Bool {
         FileDigests.current.answer("batch", about: file) {
             if case .videos? = try? MediaContents(of: file) { true } else { false }
         }
     }
 
-    /// The names of animated pictures. The first of many numbered ones tells what all are, so that long folders of frames do
-    /// not take long.
+    /// Returns the names of animated images. If the first of many numbered images is still, all are assumed to be, so that long
+    /// folders of frames are scanned quickly.
     private static func animations(_ folder: FileTree.Folder, in tree: FileTree) -> Set<String> {
         func isAnimation(_ name: String) -> Bool {
             FileKind(reading: tree.absolute(folder.path + name)) == .video
@@ -283,17 +285,17 @@ struct FolderContents {
     }
 }
 
-/// What the name of a folder says of its files.
+/// The kind of files that a folder's name suggests, such as input images for `inputs` or derived data for `masks`.
 enum FolderKind {
-    /// Nothing but how data is divided or stored.
+    /// A name such as `train` or `videos`, which only says how data is split or stored.
     case plain
-    /// Pictures that videos are made from.
+    /// Input images.
     case input
-    /// What was computed from videos, such as masks.
+    /// Data computed from videos, such as masks.
     case derived
-    /// Pictures made from videos, to be looked at.
+    /// Thumbnails, contact sheets and plots.
     case preview
-    /// What generated videos are compared with.
+    /// Reference videos.
     case real
 
     private static let names: KeyValuePairs<FolderKind, Set<String>> = [
@@ -334,18 +336,18 @@ enum FolderKind {
 
     func holds(_ path: String) -> Bool { Self.kinds(around: path).contains(self) }
 
-    /// Whether a file lies in a folder of pictures about other files.
+    /// Whether a file is in a folder of inputs, derived data, previews or references.
     static func isAboutVideos(_ path: String) -> Bool {
         kinds(around: path).contains { $0 != .plain }
     }
 
-    /// Whether a file lies in a folder of what was made from videos.
+    /// Whether a file is in a folder of previews or derived data.
     static func isFromVideos(_ path: String) -> Bool {
         kinds(around: path).contains { $0 == .preview || $0 == .derived }
     }
 }
 
-/// What a file's ending promises.
+/// The kind of a file, judged by its extension.
 package enum FileKind: Sendable {
     case video, image, text, other
 
@@ -356,7 +358,7 @@ package enum FileKind: Sendable {
     ]
 
     package init(path: String) {
-        // Cells of tables are asked too, and may be long texts.
+        // Table cells are tested too, and may be long texts.
         let ending = path.utf8.count > Int(PATH_MAX) ? "" : path.fileEnding
         self =
             FileName.videoEndings.contains(ending)
@@ -367,7 +369,7 @@ package enum FileKind: Sendable {
 
     fileprivate static let animatedEndings: Set = ["png", "apng", "webp", "gif"]
 
-    /// What the file's reader will find, for which an animation is a video. Remembered for each state of the file.
+    /// Classifies a file by its contents, so that an animated image is a video. The answer is cached until the file changes.
     init(reading path: String) {
         let isAnimation =
             Self.animatedEndings.contains(path.fileEnding)
@@ -379,7 +381,7 @@ package enum FileKind: Sendable {
 }
 
 extension String {
-    /// `mp4` for `a/b.MP4`.
+    /// The extension in lower case: `mp4` for `a/b.MP4`.
     package var fileEnding: String { (plainEnding ?? (self as NSString).pathExtension).lowercased() }
 
     /// The letters and digits behind the last dot, if they are certainly an extension. Foundation takes far longer to find them.

@@ -3,15 +3,15 @@ import Records
 
 /// The folders around a sample, which give it its category unless a column states one.
 struct FolderLocation: Sendable {
-    /// Below the root, from the outside in. Only those whose names say more than `train` or `videos`.
+    /// The folders below the root, outermost first, without generic names such as `train` or `videos`.
     private(set) var folders: [String]
     let name: String
-    /// The category if none of them does.
+    /// The category to use if `folders` is empty.
     private var fallback: String?
-    /// The folder of the table that lists the sample, if it has such a name.
+    /// The folder of the table that lists the sample, if it has a generic name such as `train`.
     private var plainTableFolder: String?
 
-    /// For a file that a scan has found, by its path below the root.
+    /// Creates the location of a scanned file from its path below the root.
     init(path: String) {
         let all = path.split(separator: "/").dropLast().map(String.init)
         folders = all.filter { FolderKind($0) == nil && $0 != "." && $0 != ".." && !SeededName.isSeed($0) }
@@ -19,15 +19,15 @@ struct FolderLocation: Sendable {
         fallback = all.last
     }
 
-    /// For a file that a table names, by its path below the table.
+    /// Creates the location of a listed file from its path below the table.
     init(listedPath path: String) {
         self.init(path: path.hasPrefix("/") ? path.fileName : path)
         fallback = nil
     }
 
-    /// The same place as seen from the root of a scan.
+    /// Returns this location relative to the root of a scan instead of the table.
     ///
-    /// - Parameter folder: that of the table, as `FileTree` writes it.
+    /// - Parameter folder: the table's folder, in the form of `FileTree.Folder.path`.
     func inside(_ folder: String) -> FolderLocation {
         let outer = FolderLocation(path: folder + name)
         var location = self
@@ -38,13 +38,14 @@ struct FolderLocation: Sendable {
 
     private var path: String { (folders + [name]).joined(separator: "/") }
 
-    /// The category of a sample that is alone.
+    /// The category, without regard to other samples: the innermost meaningful folder.
     var category: String { folders.last ?? fallback ?? Manifest.defaultCategory }
 
-    /// Gives the samples the innermost folders in which they differ.
+    /// Sets each sample's category to the innermost folder in which the samples differ.
     ///
-    /// - Parameter places: by sample; nil keeps its category.
-    /// - Parameter isSelected: by sample. The selected ones decide whether a folder is a sample's own.
+    /// - Parameter given: the location of each sample. With nil, the sample keeps its category.
+    /// - Parameter isSelected: a flag for each sample. Only selected samples decide whether each sample has a folder of its
+    ///   own.
     static func assignCategories(
         to samples: inout [Sample], at given: [FolderLocation?], isSelected: [Bool]? = nil
     ) {
@@ -69,7 +70,7 @@ struct FolderLocation: Sendable {
             dropCommonInnerFolders(of: &locations)
         }
 
-        // `train` and `test` are categories with tables as they are without, but `train` alone divides nothing.
+        // Folders such as `train` and `test` are categories, whether or not they have tables. A single such folder is not.
         let tableFolders = Set(locations.map(\.plainTableFolder))
         let areSplits = tableFolders.count > 1 && !tableFolders.contains(nil)
         for (index, var location) in zip(indices, locations) {
@@ -91,7 +92,7 @@ struct FolderLocation: Sendable {
 }
 
 extension Sample {
-    /// The pattern under which one of the folders in its id is its category; nil if there is no such folder.
+    /// Returns the path pattern that would make the folder `name` this sample's category, or nil if its id has no such folder.
     package func pattern(withCategory name: String) -> String? {
         let folders = id.split(separator: "/").dropLast().map(String.init)
         guard let level = folders.firstIndex(of: name), let file, file.withoutEnding.hasSuffix("/" + id)

@@ -3,15 +3,17 @@ import Foundation
 import Hashing
 import Media
 
-/// Samples from a folder, at any depth: what its manifests name, else every video (or image) under its path, with the
-/// category of its folder, the prompts and the input images that lie beside it.
+/// Finds the samples in a folder and all its subfolders.
+///
+/// Where there is a manifest, it names the samples. Elsewhere, every video (or input image) is a sample. Its id is its path,
+/// its category is its folder, and its prompt and input image come from the files next to it.
 package struct FolderScan {
     package enum Purpose: Sendable {
-        /// Images are inputs of their own.
+        /// The inputs of a test set. An image can be a sample.
         case inputs
-        /// Images are first frames, or the frames of a video. Real clips beside generated videos are left out.
+        /// Generated videos. Images are first frames, or the frames of a video. Reference videos among them are skipped.
         case videos
-        /// The same, for videos that others are compared with.
+        /// Reference videos. Images are treated as for `videos`.
         case references
     }
 
@@ -19,7 +21,7 @@ package struct FolderScan {
     let tree: FileTree
     package internal(set) var samples: [Sample] = []
     package internal(set) var counts: FileCounts
-    /// By sample, until categories are assigned; nil where a column states the category.
+    /// The location of each sample, valid until categories are assigned. It is nil where a column states the category.
     var locations: [FolderLocation?] = []
     /// Files that samples are made of or described by, below the root.
     var used: Set<String> = []
@@ -28,7 +30,7 @@ package struct FolderScan {
     var join = TableJoin()
     /// The samples that `options` leave out.
     package private(set) var excluded: [Sample] = []
-    /// What names the files of a test set, if not its folder.
+    /// The pattern that names the files of a test set, if the user gave one instead of a folder.
     private(set) var pattern: InputPattern?
     /// The files of the samples that no manifest lists.
     private(set) var foundFiles: Set<String> = []
@@ -101,8 +103,8 @@ package struct FolderScan {
         if purpose != .inputs { counts.see(tree, using: used) }
     }
 
-    /// The videos in a folder itself, for some of its files that are named one by one: they have the prompts and pictures that they
-    /// would have if the folder were named.
+    /// Scans a single folder for videos that the user named one by one. They get the same prompts and images as if the folder
+    /// had been named.
     ///
     /// - Parameter files: names in the folder. Each is a sample here, whatever it holds.
     init(naming files: [String], in folder: String, options: InputOptions) throws {
@@ -141,7 +143,7 @@ package struct FolderScan {
             && (pattern == nil || pattern?.reading(of: sample) != nil)
     }
 
-    /// - Returns: the samples that do not fit it.
+    /// Names the samples by the user's pattern. Removes and returns those that do not fit it.
     private mutating func applyPattern() throws -> [Sample] {
         guard let pattern else { return [] }
         let others = samples.filter { pattern.reading(of: $0) == nil }
@@ -202,7 +204,7 @@ package struct FolderScan {
         used.formUnion(lone.map(\.path))
     }
 
-    /// - Parameter input: lies in a folder such as `images`.
+    /// Asks which of two images is an input. `input` is the one in a folder such as `images`.
     private func question(about input: String, beside other: String) -> TestSetError {
         let folder = input.split(separator: "/").first { FolderKind($0) == .input } ?? ""
         return .question(
@@ -257,7 +259,7 @@ package struct FolderScan {
         }
     }
 
-    /// Says which videos differ in the endings of their names alone.
+    /// Adds a note for videos whose names differ only in their extensions.
     private mutating func noteTwins(of videos: [FolderContents.Item]) {
         let counted = Set(samples.compactMap(\.video))
         for twins in videos.filter({ counted.contains(tree.absolute($0.path)) }).twins(by: \.id) {
@@ -266,7 +268,7 @@ package struct FolderScan {
         }
     }
 
-    /// `3 texts and 1 other file`, for the error that nothing can be used.
+    /// Describes a folder's files, as in `3 text files and 1 other file`, for the error that nothing can be used.
     private static func summary(of tree: FileTree) -> String {
         let kinds = tree.files.map { FileKind(path: $0) }
         let counts = [(FileKind.image, "image"), (.text, "text file"), (.other, "other file")]
@@ -278,7 +280,7 @@ package struct FolderScan {
     }
 }
 
-/// Finds what is no further video: one that a manifest lists again, or that was saved as several files, such as `x.mp4` and
+/// Removes duplicate videos: one that a manifest lists twice, or that was saved as several files, such as `x.mp4` and
 /// `x-audio.mp4`.
 ///
 /// Names are a hint, the frames decide. A number at the end of a name (`x-1.mp4`) tells seeds apart, not copies.
@@ -317,7 +319,7 @@ enum DuplicateVideos {
         compared(one, other, "looks like", VideoReader.lookAlike) == true
     }
 
-    /// Decodes two videos once for their contents, not in every run; nil where either cannot be read.
+    /// Compares two videos, and caches the answer by their hashes. Returns nil if either cannot be read.
     static func compared(
         _ one: String, _ other: String, _ question: String, _ answer: (String, String) throws -> Bool
     ) -> Bool? {
@@ -327,10 +329,10 @@ enum DuplicateVideos {
         ) { try answer(one, other) }
     }
 
-    /// Takes out rows of a manifest that say nothing else of a file than an earlier one.
+    /// Removes the rows of a manifest that repeat an earlier row's file without giving it other inputs.
     private static func leaveOutRepeated(_ samples: inout [Sample], _ counts: inout FileCounts) {
         struct Row: Hashable {
-            /// Bytes: for Swift, é is the same in either of its two spellings.
+            /// The path as bytes, because Swift strings treat both Unicode forms of é as equal.
             let file: [UInt8]
             let texts: [String?]
         }
@@ -383,10 +385,10 @@ enum DuplicateVideos {
     private static func candidates(_ samples: [Sample]) -> [(Int, Int)] {
         let stems = samples.map { sample in
             let path = sample.video ?? ""
-            // Videos of one array, or moments of one video, are none of each other's copies.
+            // Videos of one array, or moments of one video, are not copies of each other.
             return MediaPath(path).isWholeFile ? path.withoutEnding : path
         }
-        // A file that is listed several times stands where it is listed first.
+        // A file that is listed several times counts at its first position.
         var known: Set<[UInt8]> = []
         let firsts = samples.indices.filter { known.insert(Array((samples[$0].video ?? "").utf8)).inserted }
         let indicesByStem = Dictionary(grouping: firsts) { stems[$0] }

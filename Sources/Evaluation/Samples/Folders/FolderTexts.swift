@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Hashing
 
-// Files that describe the samples beside them.
+// Reads the manifests, caption files and prompt lists that a folder scan finds next to the samples.
 extension FolderScan {
     /// A file that may describe a folder's samples and could not be used.
     struct Issue {
@@ -10,7 +10,7 @@ extension FolderScan {
         var error: TestSetError
         /// A table that lists no files, but may have the names and prompts of the videos.
         var table: String?
-        /// Whether it is another program's manifest, about which there is nothing to tell.
+        /// Whether it is another program's manifest, which is not reported.
         var isForeign = false
     }
 
@@ -77,7 +77,7 @@ extension FolderScan {
         }
         hasManifest = manifests.contains { Manifest.isForThisProgram($0.manifest.file.fileName) }
         for (folder, manifest) in manifests {
-            // Names of several are told apart by their folders.
+            // With several manifests, ids start with their manifest's folder.
             let prefix = manifests.count > 1 ? folder : ""
             samples += manifest.samples.map { sample in
                 var sample = sample
@@ -93,7 +93,7 @@ extension FolderScan {
         return (free, issues)
     }
 
-    /// For every folder, which of some paths lie in or below it.
+    /// Maps each folder to the indices of the paths that are in or below it.
     private static func indicesByFolder(below paths: [String?]) -> [String: [Int]] {
         paths.enumerated().reduce(into: [:]) { indicesByFolder, path in
             for folder in path.element.map(FileTree.folders(around:)) ?? [] {
@@ -193,7 +193,7 @@ extension FolderScan {
             return try join.add(source, to: indices.map { samples[$0] }, besides: others, in: tree)
         }
         let match = try source.give(to: &samples, indices, besides: others)
-        // Those of finished videos are described together with the other models'.
+        // Matches for finished videos are described later, together with those of the other models.
         if purpose == .videos { return counts.add(match) }
         if let text = match.text { counts.note(.routine(text)) }
     }
@@ -219,7 +219,8 @@ extension FolderScan {
         return nil
     }
 
-    /// `--match` may be meant for other files, such as reference videos. So it decides only where names do not.
+    /// Reads prompts by name, and uses `--match` only if that fails. The option may be meant for other files, such as
+    /// references.
     private mutating func give(_ source: PromptSource, to indices: [Int], besides others: [Sample]) throws {
         do {
             try read(source, for: indices, besides: others)
@@ -305,7 +306,7 @@ extension FolderScan {
             }
     }
 
-    /// Finished videos do without prompts that cannot be read; those for generation do not, unless the user names others.
+    /// Reports unreadable prompts. Finished videos get a note. For a test set it throws, unless `--prompts` names others.
     private mutating func tell(_ error: TestSetError, _ indices: [Int]) throws {
         guard purpose != .inputs else {
             if options.prompts == nil { throw error }
@@ -332,7 +333,8 @@ extension FileTree {
 }
 
 extension Manifest {
-    /// The manifest that a folder brings along. `manifest` is meant for this program; a `metadata` file may be anybody's.
+    /// Returns the name of a folder's manifest. A `manifest` file is meant for i2vbench; a `metadata` file may be any
+    /// program's.
     static func name(among names: [String]) -> String? {
         names.first(named: ["manifest", "metadata"], ManifestText.extensions)
     }
@@ -347,7 +349,7 @@ extension Manifest {
 }
 
 extension [String] {
-    /// The file of one of some names and endings, those that come first before others; models and people differ in capitals.
+    /// Returns the first file with one of the names and extensions, in their order of precedence. Letter case is ignored.
     fileprivate func first(named names: [String], _ endings: [String]) -> String? {
         let spellings = Dictionary(map { ($0.lowercased(), $0) }) { first, _ in first }
         return names.lazy.flatMap { name in endings.lazy.compactMap { spellings["\(name).\($0)"] } }.first

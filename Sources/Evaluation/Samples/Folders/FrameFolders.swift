@@ -4,10 +4,10 @@ import Hashing
 import Media
 import Records
 
-// Folders of pictures that are the frames of one video: numbered ones of one size, not in a folder such as `previews` or
-// `inputs`, and not about the videos around them.
+// Detects folders whose images are the frames of one video. The images must be numbered and of one size. They must not be in a
+// folder such as `previews` or `inputs`, or be stills of the videos around them.
 extension FolderContents {
-    /// The names of frames, by the folder that they are the video of.
+    /// Returns the frame names of each folder that is a video.
     static func frames(_ listings: [Listing], of tree: FileTree) -> [String: [String]] {
         /// Videos and folders of frames below every folder.
         var around: [String: (videos: Int, frames: Int)] = [:]
@@ -23,14 +23,14 @@ extension FolderContents {
             }
         }
         let plain = candidates.filter { !FolderKind.isAboutVideos($0.0 + "frame") }
-        // Frames may lie in `clip/images`; only where there are videos are such pictures about them.
+        // Frames may be in `clip/images`. Such a folder name marks inputs or previews only if there are other videos.
         let isAlone = plain.isEmpty && around[""]?.videos == 0
         let videoNames = Set(listings.flatMap(\.videos).map(\.withoutEnding))
         let found = (isAlone ? candidates : plain).filter { folder, frames in
             let outer = FileTree.folders(around: folder)
             let beside = around[outer[outer.count - 2]] ?? (0, 0)
-            // Among more videos than such folders, frames are one more video if they are neither a video's own nor a
-            // picture for each video. Few pictures may be stills.
+            // Where video files outnumber frame folders, a folder counts as a video only if it is neither the frames of one of
+            // those files nor a still of each. A few images may be stills, too.
             let isLikeVideos =
                 frames.count >= 8 && frames.count != beside.videos && !videoNames.contains(folder.fileName)
                 && videoNames.isDisjoint(with: frames.map(\.withoutEnding))
@@ -40,7 +40,7 @@ extension FolderContents {
         return Dictionary(found) { first, _ in first }
     }
 
-    /// The same for the folders that the user names, whatever lies in or around them.
+    /// Returns the frame names of the folders that the user names as videos, regardless of the files around them.
     static func statedFrames(_ listings: [Listing], of tree: FileTree, where isStated: (Listing) -> Bool)
         -> [String: [String]]
     {
@@ -53,7 +53,8 @@ extension FolderContents {
         return found
     }
 
-    /// Whether frames lie in `frames`, `frames_cat` or the like, beside as many videos: then they are those videos' own.
+    /// Whether frames were extracted from nearby videos: they are below a folder such as `frames` or `frames_cat`, next to at
+    /// least as many videos.
     private static func areOfVideos(
         _ folders: [String], _ around: [String: (videos: Int, frames: Int)]
     ) -> Bool {
@@ -68,15 +69,16 @@ extension FolderContents {
     static func areFrames(_ names: [String], in folder: String) -> Bool {
         guard areSequence(names) else { return false }
         return FileDigests.current.answer("frames", about: folder) {
-            // The decoder looks at all sizes; pictures of anything else rarely begin and end with the same one. Damaged
-            // pictures have none, and decoding will name them.
+            // Only the first and last sizes are compared; unrelated images rarely agree in them, and the decoder checks all.
+            // Damaged images have no size, and are reported when they are decoded.
             let first = names.lazy.compactMap { size(folder + $0) }.first
             let last = names.reversed().lazy.compactMap { size(folder + $0) }.first
             return first == last && followEachOther(names.map { folder + $0 })
         }
     }
 
-    /// Whether one of the first frames is like the next, as in videos. Unrelated pictures differ by 60 and more.
+    /// Whether one of the first frames resembles the next, as in a video. Unrelated images differ by 60 or more in 8-bit
+    /// values.
     private static func followEachOther(_ paths: [String]) -> Bool {
         // Decoding will name a damaged one.
         let frames = paths.prefix(4).compactMap { try? VideoReader(path: $0).next() }
@@ -99,7 +101,7 @@ extension FolderContents {
             let steps = zip(frames, frames.dropFirst()).map { $0.meanAbsoluteDifference(to: $1) }
             let leaps = zip(frames, frames.dropFirst(2)).map { $0.meanAbsoluteDifference(to: $1) }
             let growing = leaps.indices.count { leaps[$0] > 0.55 * (steps[$0] + steps[$0 + 1]) }
-            // In 8-bit values: what noise and compression change in a static scene.
+            // The change that noise and compression cause in a static scene, in 8-bit values.
             let noise = 2.0
             return steps.allSatisfy { $0 < noise } || 4 * growing >= 3 * leaps.count
         }
@@ -113,7 +115,7 @@ extension FolderContents {
         }
     }
 
-    /// nil for a damaged picture, which decoding will name.
+    /// Returns the width and height, or nil for a damaged image, which is reported when it is decoded.
     private static func size(_ path: String) -> [Int]? {
         let found = try? VideoReader(path: path).properties
         return found.flatMap { $0.width > 0 ? [$0.width, $0.height] : nil }
@@ -136,7 +138,8 @@ extension FolderContents {
         return zip(numbers.dropFirst(), numbers).map { $0 - $1 }.sorted()
     }
 
-    /// What is wrong with pictures as the frames of one video: `a_001.png` and `b_001.png`, or every frame twice.
+    /// Returns why images cannot be the frames of one video, as with `a_001.png` and `b_001.png` or every frame in two formats.
+    /// Returns nil if there is no such reason.
     static func severalSequences(_ names: [String]) -> String? {
         let stems = names.map(\.withoutEnding)
         guard Set(stems).count == stems.count else {
@@ -162,7 +165,8 @@ extension FolderContents {
 }
 
 extension FolderScan {
-    /// Frames do not become samples unasked. They would count as independent, so that chance could look significant.
+    /// Throws a question if images that would become samples look like the frames of clips. Frames would count as independent
+    /// samples, so that chance could look significant.
     ///
     /// - Parameter described: the files with a row or a caption of their own.
     func requireNoFrames(among samples: [Sample], described: Set<String>) throws {
@@ -206,7 +210,8 @@ extension FolderScan {
         return withPrompts + [.init(if: condition, [.testSet(pattern)])]
     }
 
-    /// `{category}/{sample}/frames/` for folders that differ at two levels; nil for the root itself.
+    /// Returns a pattern for the folders, such as `{category}/{sample}/frames/` if they differ at two levels. The root gives
+    /// nil.
     private static func pattern(ofFolders paths: [String]) -> String? {
         let byDepth = paths.map { $0.split(separator: "/") }.grouped(by: \.count)
         guard let folders = byDepth.max(by: { $0.count < $1.count }), !folders[0].isEmpty else { return nil }
@@ -221,7 +226,7 @@ extension FolderScan {
         return names.joined(separator: "/") + "/"
     }
 
-    /// Pictures without any video are the frames of one.
+    /// Collects the images of a scan that found no videos. Each folder of images becomes one video, unless their sizes differ.
     mutating func collectFrames(_ pictures: [FolderContents.Item]) throws {
         let groups = Dictionary(grouping: pictures) { $0.path.parentFolder }
         for (folder, pictures) in groups.sorted(by: { $0.value[0].path < $1.value[0].path }) {

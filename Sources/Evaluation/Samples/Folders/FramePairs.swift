@@ -22,13 +22,14 @@ struct FramePairs {
 
         var isOnlyNumbered: Bool { start.isEmpty || start.hasSuffix("/") }
 
-        /// For `--include` and `--exclude`: the files with this number.
+        /// A pattern for `--include` and `--exclude` that matches the files with this number.
         var pattern: String { (isOnlyNumbered ? "" : "*[!0-9]") + path.dropFirst(start.count) }
     }
 
     let pairs: [(first: Frame, last: Frame)]
 
-    /// nil unless all files are such frames. Where every pair has consecutive numbers, these may as well count samples.
+    /// Returns nil unless all files form such pairs. If every pair has consecutive numbers, they may just count samples, so
+    /// that gives nil too.
     init?(_ paths: [String]) {
         let groups = paths.compactMap(Frame.init).sorted { $0.number < $1.number }.grouped(by: \.start)
         let pairs = groups.filter { $0.count == 2 && $0[0].number <= 1 }.map { (first: $0[0], last: $0[1]) }

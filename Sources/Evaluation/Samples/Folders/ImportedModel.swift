@@ -45,9 +45,10 @@ package struct ImportedModel: Sendable, Hashable, Codable {
     package var comparison: String?
     /// Sorted by sample, in the test set's order, then by index.
     package var videos: [Video]
-    /// What was found wrong with the videos when they were imported. A run checks them again, with its own frame options.
+    /// A problem that was found when the videos were imported. A run checks them again, with its own frame options.
     package var warning: String?
-    /// The folder that its file was written to, if it names videos outside of it. They are found after a project has moved.
+    /// The folder that the file was written to, if it names videos outside that folder. It helps to find them after a project
+    /// has moved.
     private var writtenIn: String?
 
     enum CodingKeys: String, CodingKey {
@@ -110,13 +111,13 @@ package struct ImportedModel: Sendable, Hashable, Codable {
             portable.videos[position].file = String(videos[position].file.dropFirst(holder.count + 1))
         }
         if portable.videos.contains(where: { $0.file.hasPrefix("/") }) { portable.writtenIn = holder }
-        // Where there can be no folder, there can be no file.
+        // If the folder cannot be created, writing the file reports the error.
         try? FileManager.default.createDirectory(atPath: holder, withIntermediateDirectories: true)
         try StoredJSON.write(portable, to: file)
     }
 }
 
-/// Files that this program writes and reads again.
+/// Reads and writes i2vbench's own JSON files, which have a `format` field.
 package enum StoredJSON {
     private struct Format: Decodable {
         var format: String

@@ -5,7 +5,7 @@ struct InputPattern {
     let pattern: FieldPattern
     /// Whether it names folders and no files. Those that hold frames are videos.
     let namesFolders: Bool
-    /// By the path of each file or folder that fits.
+    /// The field values of each file or folder that fits the pattern, by path.
     private var readings: [String: FieldPattern.Reading] = [:]
 
     /// - Throws: `TestSetError` if nothing fits.
@@ -55,7 +55,7 @@ struct InputPattern {
         return reading
     }
 
-    /// nil if none of the sample's files fits.
+    /// Returns the field values of the sample's first file that fits, or nil if none does.
     func reading(of sample: Sample) -> FieldPattern.Reading? {
         sample.files.lazy.compactMap(reading(ofFile:)).first
     }

@@ -8,16 +8,16 @@ package struct InputSamples: Sendable {
     let images: String?
     let choice: SampleMatching.Choice?
     let options: InputOptions
-    /// Those that have an image.
+    /// The samples that have an image.
     package private(set) var samples: [Sample] = []
     /// Whether rows and images were joined by their positions or numbers, and not by equal names.
     private(set) var isJoinGuessed = false
-    /// Those of `images`, read once for all models.
+    /// The images of `--images`, read once for all models.
     private(set) var pictures: [VideoSet.InputSource.Picture]?
     private var byRow: [[String?]: [Sample]] = [:]
     private var byImage: [String?: [Sample]] = [:]
 
-    /// What is wrong with the files is reported when videos are matched with them.
+    /// Joins the prompts with the images. Errors in the files are reported later, when videos are matched with them.
     init(
         prompts: String? = nil, images: String? = nil, by choice: SampleMatching.Choice? = nil,
         options: InputOptions = InputOptions()
@@ -82,7 +82,7 @@ package struct InputSamples: Sendable {
         return found[0].image
     }
 
-    /// nil unless the image has exactly one row.
+    /// Returns the sample of an image, or nil unless the image has exactly one row.
     func sample(withImage path: String?) -> Sample? {
         guard let found = byImage[path], found.count == 1 else { return nil }
         return found[0]

@@ -1,11 +1,12 @@
 import Files
 import Foundation
 
-/// The videos of one model.
+/// The finished videos of one model or variant, as found in a folder, a pattern or a manifest, before they are matched with
+/// samples.
 struct ModelVideoFolder {
-    /// What tables call it.
+    /// The name that reports show.
     var name: String
-    /// Whether anybody gave it a name. A model without one is left out where every sample has one video.
+    /// Whether the model was given a name. An unnamed model is not shown if every sample has one video.
     var isNamed = false
     var given: VideoSet
     var label = VariantLabel()
@@ -26,7 +27,7 @@ struct ModelVideoFolder {
         }
     }
 
-    /// What a pattern says of one of its videos.
+    /// Returns the values of the pattern's fields for one video.
     func fields(of video: Sample) -> [String: String] { given.fields(of: video) }
 
     /// Its videos before they are matched.
@@ -42,10 +43,10 @@ struct ModelVideoFolder {
     }
 }
 
-// Several models.
+// Divides the arguments of a command into models.
 extension ModelVideoFolder {
-    /// The models of several folders, of `NAME=FOLDER` and of patterns; nil for other words, which name videos
-    /// together.
+    /// Returns the models that several folders, `NAME=FOLDER` or patterns name. Returns nil if the arguments name one set of
+    /// videos.
     ///
     /// - Parameter isAlwaysModel: whether a single folder or a manifest is a model, too.
     static func named(_ words: [String], given: InputSamples, isAlwaysModel: Bool = false) throws
@@ -91,7 +92,7 @@ extension ModelVideoFolder {
             folder: "the models", id: twins[0].name, files: found.variants.map(\.source))
     }
 
-    /// The models that a manifest names for its videos, else one of all.
+    /// Returns the models that a manifest names, or else one unnamed model with all videos.
     static func listed(_ videos: VideoSet, _ words: [String]) -> [ModelVideoFolder] {
         var models = ModelVideoFolder(name: Variant.unnamed, given: videos).variants
         if models.count == 1, words.count > 1, words.allSatisfy(ManifestText.isTable) {
@@ -131,9 +132,9 @@ extension ModelVideoFolder {
     }
 }
 
-// The samples of all videos together.
+// Combines the videos of all models into one table of samples.
 extension VideoSet {
-    /// Videos by sample. Where samples that several models share cannot be told, every video is a sample of its own.
+    /// Groups the videos by sample. If no samples can be matched across models, every video is a sample of its own.
     mutating func gather(_ folders: [ModelVideoFolder]) {
         for folder in folders { counts.add(folder.given.counts) }
         counts.describeMatches()

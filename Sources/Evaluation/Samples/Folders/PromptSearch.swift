@@ -1,7 +1,7 @@
 import Files
 import Records
 
-/// Looks at the tables and lists in a test set's folder that the usual places have left unused.
+/// Looks for prompts in the tables and lists of a test set's folder that are not read by default.
 ///
 /// If exactly one table, or one set of like tables, names the files, it describes the samples. Any other file that may hold their
 /// prompts stops the command. Both are decided by reading the folder as `--prompts` would.
@@ -37,7 +37,8 @@ struct PromptSearch {
         candidates = PromptCandidate.all(among: unused ?? tree.texts(options), in: tree, options: options)
     }
 
-    /// A file called `manifest` is the user's word, unless it has none of the columns. Its faults must not be bypassed either.
+    /// Whether a `manifest` file ends the search. It does unless it has none of the usual columns; its errors must not be
+    /// bypassed.
     private func isSettledByManifest(in tree: FileTree) -> Bool {
         let names = tree.folders.compactMap { Manifest.name(among: $0.files) }
         guard names.contains(where: Manifest.isForThisProgram) else { return false }
@@ -79,14 +80,15 @@ struct PromptSearch {
         return remaining.problem == question.problem
     }
 
-    /// The same without that check, for a dataset, whose definition says what its files are.
+    /// Reads the test set without checking for unused lists. It is for a dataset, whose definition says what its files are.
     func testSet() throws -> TestSetFiles { try describedTestSet() ?? usual.get() }
 }
 
 // MARK: - The table that describes the folder
 
 extension PromptSearch {
-    /// nil unless exactly one of the strongest candidates adds to the usual reading.
+    /// Returns the test set as a found table describes it, or nil unless exactly one of the strongest candidates adds
+    /// information.
     private func describedTestSet() throws -> TestSetFiles? {
         guard let kind = candidates.first?.kind, kind != .other else { return nil }
         let strongest = candidates.filter { $0.kind == kind }
@@ -117,7 +119,8 @@ extension PromptSearch {
         return prompts.isStrictSuperset(of: known.map(\.fileAndPrompt))
     }
 
-    /// A table without prompts may be anybody's, so only a question about its moments counts.
+    /// Whether a candidate's error is shown to the user. A table without prompts may belong to another program, so only a
+    /// question about its moments is.
     private func isReported(_ error: TestSetError, of candidate: PromptCandidate) -> Bool {
         if case .question(let question) = error, question.isAboutMoments { return true }
         switch usual {
@@ -210,7 +213,7 @@ extension PromptSearch {
         }
     }
 
-    /// The videos in the other folders would be lost with such an answer, although one folder may have the references.
+    /// Adds `--reference` to an answer that selects one folder of inputs, if another folder has their reference videos.
     private func addingReferences(to reading: InputQuestion.Trials.Reading, among samples: [Sample])
         -> InputQuestion.Trials.Reading
     {

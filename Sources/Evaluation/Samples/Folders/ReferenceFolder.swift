@@ -9,10 +9,11 @@ struct ReferenceFolder {
     /// The mean distance of the first frames from the images.
     private let distance: Float
 
-    /// So many samples show where the videos of a folder start.
+    /// The number of samples whose first frames are compared with their images.
     private static let comparedSamples = 3
 
-    /// A download may have several cuts of each scene under like names. A reference is the one that starts nearest to its image.
+    /// Returns the folder whose videos start nearest to the images. A download may have several cuts of each scene under
+    /// similar names.
     static func best(among folders: [String], for samples: [Sample]) -> ReferenceFolder? {
         guard samples.allSatisfy({ $0.video == nil && $0.reference == nil }) else { return nil }
         return folders.compactMap { ReferenceFolder($0, for: samples) }.min { $0.distance < $1.distance }

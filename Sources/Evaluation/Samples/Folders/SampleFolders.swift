@@ -4,7 +4,7 @@ import Records
 /// Tells whether the innermost folders belong to one sample each, as in `maze/m1/first_frame.png`, or are categories.
 struct SampleFolders {
     struct File {
-        /// Its position among all.
+        /// Its index in the list of all files.
         var index: Int
         /// Its name without the ending, with `*` for the name of its folder.
         var role: String
@@ -23,7 +23,7 @@ struct SampleFolders {
     let folders: [[File]]
     /// Whether all folders have numbers in their names.
     let areNumbered: Bool
-    /// Whether their names differ in nothing else.
+    /// Whether the folders' names differ only in their numbers.
     private let areOnlyNumbered: Bool
 
     /// - Parameter locations: nil for a file that does not count.
@@ -51,7 +51,7 @@ struct SampleFolders {
         return rest.first.map("_-. ".contains) ?? true ? "*" + rest : name
     }
 
-    /// Those at the most frequent depth. Some samples may have a subfolder with further files.
+    /// The folders at the most frequent depth. Some samples may have a subfolder with further files.
     private var mainFolders: [[File]] {
         let levels = folders.grouped(by: \.[0].depth).sorted { $0[0][0].depth < $1[0][0].depth }
         return levels.max { $0.count < $1.count } ?? []
@@ -65,7 +65,7 @@ struct SampleFolders {
         return 2 * recurring.count >= folders.joined().count ? recurring : []
     }
 
-    /// As in `01/0.png` and `02/0.png`. Nothing says whether the folders or the files count the samples.
+    /// Whether numbered folders repeat file names, as in `01/0.png` and `02/0.png`. Either number may then count the samples.
     var repeatNamesInNumberedFolders: Bool { areOnlyNumbered && !recurring.isEmpty }
 
     /// Whether the same names recur in most folders, or numbered folders have an image and a video at most.
@@ -118,8 +118,8 @@ extension FolderScan {
         locations = kept.map { locations[$0] }
     }
 
-    /// Stops before files become samples that are probably none: frames, last frames, and further files of one sample. The user's
-    /// pattern settles it.
+    /// Throws a question if files that would become samples probably are not: frames, last frames, or further files of one
+    /// sample. It checks nothing if the user gave a pattern.
     ///
     /// - Parameter prompted: the samples with their prompts. Different prompts tell files apart.
     /// - Parameter described: the files with a row or a caption of their own.
@@ -192,7 +192,8 @@ extension FolderScan {
         throw question(about: files.prefix(4).map { paths[$0.index] }, answers)
     }
 
-    /// Last frames do not become samples unasked, unless they have prompts of their own.
+    /// Throws a question if the images look like pairs of first and last frames, unless the last frames have prompts of their
+    /// own.
     private func requireFirstFrames(among samples: [Sample]) throws {
         guard 2 * Set(samples.compactMap(\.prompt)).count <= samples.count,
             let frames = FramePairs(samples.map { tree.relative($0.file ?? "") })
@@ -214,7 +215,7 @@ extension FolderScan {
                 answers: answers + [everyFileIsASample]))
     }
 
-    /// `first_frame` of `cat_first_frame`; nil unless the name says that the file is an input.
+    /// Returns the end of a name that marks an input, such as `first_frame` of `cat_first_frame`, or nil if there is none.
     private static func inputSuffix(of name: String) -> Substring? {
         let words = name.split(omittingEmptySubsequences: false) { "_-. ".contains($0) }
         let last =

@@ -18,7 +18,7 @@ struct SuspectFiles {
         var shown: String { String(path.dropFirst(root.isEmpty ? 0 : root.count + 1)) }
     }
 
-    /// Videos of one kind, by their places in `videos`.
+    /// Suspect videos of one kind, by their indices in `videos`.
     private struct Finding {
         var indices: [Int] = []
         /// Patterns that may match the videos and nothing else.
@@ -55,13 +55,13 @@ struct SuspectFiles {
         /// Such as `3 of the 9 scored videos may be …`.
         var brief: String
         var examples: [String]
-        /// For `--exclude`.
+        /// The patterns to give to `--exclude`.
         var patterns: [String]
 
         var text: String { "\(brief), such as \(examples.joined(separator: " and "))" }
     }
 
-    /// Those for which other videos are the evidence. One unusual video alone may well be a sample.
+    /// The doubts that other videos support. One unusual video alone may well be a sample.
     private var strongDoubts: [Doubt] {
         [
             doubt(models.map(groundTruth), "ground truth or inputs, not generated videos"),
@@ -70,7 +70,7 @@ struct SuspectFiles {
         ].compactMap(\.self)
     }
 
-    /// For videos that the user has not chosen; nil without a strong doubt.
+    /// The question to ask if the user has not selected the videos. It is nil without a strong doubt.
     var question: InputQuestion? {
         let doubts = strongDoubts
         guard !doubts.isEmpty else { return nil }
@@ -82,7 +82,7 @@ struct SuspectFiles {
             ])
     }
 
-    /// At most one note for each kind.
+    /// The warnings, at most one for each kind of doubt.
     var notes: [Note] {
         let ofSheets = doubt(
             models.map(contactSheets),
@@ -122,7 +122,7 @@ struct SuspectFiles {
     private static let mostCandidates = 24
     private static let mostPatterns = 8
 
-    /// Runs of letters and runs of digits.
+    /// Splits a text into runs of letters and runs of digits.
     private static func words(_ text: String) -> [String] {
         var words: [String] = []
         var previous: Character = " "
@@ -274,7 +274,7 @@ extension SuspectFiles {
         var ending: String
     }
 
-    /// Such names could also be seeds or samples. So the files have to grow, and the frames of two of them have to agree.
+    /// Finds such copies. The numbers could also be seeds or samples, so the files must grow, and the frames of two must agree.
     private func unfinishedCopies(in model: Range<Int>) -> Finding {
         let copies = model.compactMap { index -> Copy? in
             let video = videos[index]
@@ -320,7 +320,7 @@ extension SuspectFiles {
         var longEnd: RGBImage?
         while let frame = try long.next() { longEnd = frame }
         guard let shortEnd, let sameMoment, let longEnd else { return false }
-        // In 8-bit values: what compressing a frame twice changes.
+        // The change that compressing a frame twice causes, in 8-bit values.
         let compression = 3.0
         return [sameMoment, longEnd].contains { frame in
             frame.width == shortEnd.width && frame.height == shortEnd.height

@@ -6,13 +6,13 @@ import Records
 package struct TestSetFiles: Sendable {
     package private(set) var samples: [Sample] = []
     package private(set) var counts = FileCounts(noun: "sample")
-    /// What the user must know before videos are generated, such as empty prompts. The notes of `counts` include them.
+    /// Warnings to show before videos are generated, such as about empty prompts. The notes of `counts` include them.
     package private(set) var warnings: [String] = []
     /// The patterns that select among the finished videos beside it.
     package private(set) var videoPatterns = InputOptions()
     /// The lists and tables in its folder that were not read.
     private(set) var unusedTexts: [String] = []
-    /// The images or videos that are no samples, because the tables have no row for them. Below the folder.
+    /// The images or videos that are skipped because the tables have no row for them, by their paths below the folder.
     private(set) var unlistedFiles: [String] = []
     /// Whether a file called `manifest` in its folder was read.
     private(set) var hasManifest = false
@@ -35,7 +35,8 @@ package struct TestSetFiles: Sendable {
         }
     }
 
-    /// For the folder of a public dataset, which takes no options that could answer a question about its other lists.
+    /// Reads the folder of a public dataset. It asks nothing about unused lists, since a dataset takes no options that could
+    /// answer.
     package init(ofDatasetAt path: String, options: InputOptions) throws {
         self = try PromptSearch(at: path, options: options).testSet()
     }
@@ -93,7 +94,7 @@ package struct TestSetFiles: Sendable {
         samples.settleArrayRanges(of: \.reference)
     }
 
-    /// Those without a prompt, unless their rows have none.
+    /// The samples without a prompt, except those whose table row has an empty one.
     var samplesWithoutRow: [Sample] {
         samples.filter {
             !$0.hasPrompt && !(remarks.definesSamples && remarks.describedFiles.contains($0.file ?? ""))
@@ -207,7 +208,7 @@ package struct TestSetFiles: Sendable {
         }
     }
 
-    /// Only a file of the samples' kind lacks a row, and only if no further column names it.
+    /// Returns the unused files that lack a row: those of the samples' kind that no other column names.
     private func files(among unused: [String], like samples: [Sample]) -> [String] {
         let kinds = Set(samples.map { FileKind(path: MediaPath($0.file ?? "").wholeVideo) })
         return unused.filter {
@@ -215,7 +216,7 @@ package struct TestSetFiles: Sendable {
         }
     }
 
-    /// Returns false if no column has the names of the files.
+    /// Takes the samples from the rows of a table. Returns false if no column has the names of the files.
     private mutating func select(rowsOf file: String, in tree: FileTree, _ options: InputOptions) throws
         -> Bool
     {
@@ -256,7 +257,7 @@ package struct TestSetFiles: Sendable {
         join.apply(to: &samples, &counts)
     }
 
-    /// The paths have fields, as in `tasks/{category}/{sample}/task.txt`.
+    /// Adds prompts from files whose paths have fields, as in `tasks/{category}/{sample}/task.txt`.
     private mutating func addPrompts(
         at pattern: FieldPattern, _ scan: inout FolderScan?, _ options: InputOptions
     ) throws {
@@ -302,7 +303,8 @@ package struct TestSetFiles: Sendable {
     }
 }
 
-// What the user is told before the first video. The first page states the facts, so tables need no footnote about them.
+// The notes that are shown before the first video is generated. The report's first page states these facts, so its tables need
+// no footnote about them.
 extension TestSetFiles {
     private func noteOnUnlistedFiles(at path: String) -> Note? {
         guard !unlistedFiles.isEmpty else { return nil }
@@ -346,7 +348,8 @@ extension [Sample] {
 }
 
 extension InputOptions {
-    /// With a file of prompts, the stated columns are those of that file.
+    /// The options for reading the samples' own folder or manifest. With `--prompts`, `--column` refers to that file and is
+    /// dropped.
     fileprivate var besidePrompts: InputOptions {
         guard prompts != nil else { return self }
         var options = self

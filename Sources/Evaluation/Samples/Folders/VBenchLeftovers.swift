@@ -8,7 +8,7 @@ enum VBenchLeftovers {
             || folder.hasSuffix("_cat_firstframes_videos")
     }
 
-    /// Takes them out, unless there are no other videos: then they are what the user means.
+    /// Removes the videos in such folders, unless there are no others: then the user must have meant them.
     static func remove(from samples: inout [Sample], in tree: FileTree, _ counts: inout FileCounts) {
         func folder(of sample: Sample) -> Substring? {
             sample.video.flatMap {

@@ -2,8 +2,9 @@ import Files
 
 // Matches the videos of one model with the samples of `--prompts` and `--images`.
 extension VideoSet {
-    /// A video is looked up in the list, and its row brings the image. Otherwise it is looked up among the images, and its image
-    /// brings the row. It is matched with both only where nothing joins the two.
+    /// Gives each video its prompt and input image. A video is looked up in the list of prompts, whose row names the image.
+    /// Failing that, it is looked up among the images, and gets that image's row. It is matched with both separately only if
+    /// nothing joins rows and images.
     ///
     /// - Parameter root: the folder that the user named; a list of prompts may lie above it.
     mutating func addInputs(above root: String?) throws {
@@ -26,7 +27,7 @@ extension VideoSet {
         if areAllRejected { unmatchedPrompts = rejections.first }
     }
 
-    /// Applies what the rows of a list mean together.
+    /// Applies what depends on all rows of a list together: categories, the moments of references, and groups by source video.
     private mutating func completeListedRows() throws {
         // A row replaces the category of a folder, but not that of the user's pattern.
         for index in samples.indices {
@@ -45,7 +46,7 @@ extension VideoSet {
         }
     }
 
-    /// Prompts that somebody gave are not mixed with those of file names.
+    /// Takes the prompts from the file names, unless any video already has a prompt.
     private mutating func takePromptsFromNames() {
         guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }) else { return }
         let names = samples.map { PromptName($0.video ?? $0.id) }
@@ -55,8 +56,8 @@ extension VideoSet {
         }
     }
 
-    /// Several models often share a list in the folder above theirs. It may be meant for other videos, so one that does not fit
-    /// is mentioned only if a metric needs prompts.
+    /// Reads a list of prompts in a parent folder, which several models often share. It may be meant for other videos, so one
+    /// that does not fit is mentioned only if a metric needs prompts.
     private mutating func takePrompts(above root: String) throws {
         guard samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil }),
             let file = FolderScan.promptList(above: root)
@@ -107,7 +108,7 @@ extension VideoSet {
     }
 
     private mutating func add(images: String) throws {
-        // Pictures beside the videos, or in a list of prompts, are no further choice.
+        // `--images` replaces the images that were found next to the videos or in a list of prompts.
         for index in samples.indices
         where samples[index].imageGuess != nil || samples[index].row.imageName != nil {
             samples[index].link(.image, to: nil, nil)
@@ -171,7 +172,7 @@ extension VideoSet {
     /// Completes the videos that the list does not fit from the rows of their images. Returns whether all of them have one.
     private mutating func takeRowsOfImages() -> Bool {
         guard let list = given.prompts, samples.allSatisfy({ $0.promptIssue != nil }) else { return false }
-        // A counter that merely ends early may have moved up after any failed job.
+        // If numbered videos merely end early, a failed job may have shifted the later numbers.
         let images = Set(samples.compactMap(\.image))
         let mayHaveMoved =
             given.choice != .name && images == Set(given.samples.prefix(images.count).compactMap(\.image))
@@ -194,7 +195,7 @@ extension VideoSet {
 extension VideoSet.InputSource {
     struct Picture {
         var path: String
-        /// What is compared with the names of videos.
+        /// The name that is compared with the names of videos.
         var name: String
     }
 
