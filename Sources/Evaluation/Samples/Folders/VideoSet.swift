@@ -6,25 +6,25 @@ import Media
 
 /// Finished videos to score: files, folders or patterns, with optional prompts and input images.
 package struct VideoSet: Sendable {
-    /// One for each video, unless they are read by sample.
+    /// A sample for each video, or for each group of videos once they are grouped by sample.
     package internal(set) var samples: [Sample] = []
     package internal(set) var counts = FileCounts(noun: "video")
-    /// The videos of each model, once they are read by sample.
+    /// The videos of each model, once they are grouped by sample.
     package internal(set) var importedModels: [ImportedModel] = []
     /// Whether there is one model without a name, whose videos are samples of their own.
     package internal(set) var isPlain = false
     package internal(set) var table = VideoTable([])
-    /// With VBench's list of prompts: the dimensions that are computed on each category.
+    /// The VBench dimensions that are computed on each category, if VBench's list of prompts is used.
     package internal(set) var vbenchDimensions: [String: [String]] = [:]
     /// The note of `counts` about guessed seeds.
     package internal(set) var seedNote: String?
-    /// Why the names of the given images fit no video; see `InputOptions.checksFrames`.
+    /// The error if the names of the given images fit no video; see `InputOptions.checksFrames`.
     package internal(set) var unmatchedImages: TestSetError?
-    /// Why the given prompts fit no video.
+    /// The error if the given prompts fit no video.
     var unmatchedPrompts: TestSetError?
     /// How each video fits its pattern, by its path.
     var readings: [String: FieldPattern.Reading] = [:]
-    /// What the videos are matched with.
+    /// The prompts, images and options that the videos are matched with.
     package private(set) var given = InputSamples()
     var options: InputOptions { given.options }
     /// The videos that `options` leave out.
@@ -32,12 +32,12 @@ package struct VideoSet: Sendable {
 
     init() {}
 
-    /// What `score` is given. Several folders are several models. Files, a single folder, and folders that are each the frames of
-    /// one video are one model's; several of its videos may be of one sample, made from other seeds.
+    /// Reads the arguments of `score`. Several folders are several models. Files, a single folder, and folders that each hold
+    /// the frames of one video belong to one model. A model may have several videos of one sample, made from different seeds.
     ///
     /// - Parameters:
-    ///   - words: as `paths`, `NAME=FOLDER`, or a ``FieldPattern``.
-    ///   - categories: those that the user asks for. A folder such as `seed_1` among them is a category, not a seed.
+    ///   - words: paths, `NAME=FOLDER`, or a ``FieldPattern``.
+    ///   - categories: the categories that the user asks for. A folder such as `seed_1` among them is a category, not a seed.
     /// - Throws: `TestSetError` as for `paths`, and for two models of one name.
     package init(
         models words: [String], prompts: String? = nil, images: String? = nil,
@@ -75,7 +75,7 @@ package struct VideoSet: Sendable {
         }
         self.given = given
         gather(folders)
-        // Images may be called like the videos of one model alone.
+        // It is enough if the images match the video names of one model.
         if folders.allSatisfy({ $0.given.unmatchedImages != nil }) {
             unmatchedImages = folders[0].given.unmatchedImages
         }
@@ -106,7 +106,7 @@ package struct VideoSet: Sendable {
     ///   - paths: files, folders or patterns with `*`, `?` and `[…]`. A folder's manifest is used when there is one.
     ///   - prompts: a file that gives names or lines their prompts; it wins over prompts found beside the videos.
     ///   - images: a folder of first frames, matched by name, or `noImages`.
-    ///   - choice: what the user says of the names of prompts and images.
+    ///   - choice: the value of `--match`.
     ///
     /// Throws: `TestSetError` when something is missing, two videos cannot be told apart, or prompts or images fit none.
     package init(
@@ -119,7 +119,7 @@ package struct VideoSet: Sendable {
         divideByDimensions()
     }
 
-    /// Real videos, which others are compared with.
+    /// Reads reference videos.
     ///
     /// - Parameter paths: as for the videos of one model, or patterns with fields.
     package init(references paths: [String]) throws {
@@ -166,7 +166,7 @@ package struct VideoSet: Sendable {
         return importedModels.flatMap(\.videos).filter { chosen.contains($0.sample) }
     }
 
-    /// What stands for no images at all, not even those beside the videos.
+    /// The value of `--images` that turns off all input images, even those next to the videos.
     package static let noImages = "none"
 
     /// Videos of the same name in several folders are told apart by their paths, then by their endings.
@@ -174,7 +174,7 @@ package struct VideoSet: Sendable {
         func namesakes() -> [[Int]] { samples.indices.twins { samples[$0].id } }
         for index in namesakes().joined() { samples[index].id = (samples[index].video ?? "").withoutEnding }
         for index in namesakes().joined() { samples[index].id = samples[index].video ?? "" }
-        // Accents are written in two ways, and after a copy from another model both may be there.
+        // Accents have two Unicode forms, and a folder may hold both after files were copied into it.
         for group in namesakes()
         where Set(group.map { Array((samples[$0].video ?? "").utf8) }).count == group.count {
             for (number, index) in group.enumerated().dropFirst() { samples[index].id += " (\(number + 1))" }
@@ -233,8 +233,8 @@ extension VideoSet {
         DuplicateVideos.remove(from: &samples, &counts)
     }
 
-    /// Files that are named one by one have the prompts, pictures and manifest rows that they would have if their folder were
-    /// named. Texts and pictures among videos are none.
+    /// Gives files that are named one by one the prompts, images and manifest rows that they would have if their folder were
+    /// named. Texts and still images among the videos are removed.
     private mutating func takeWhatLiesBeside(_ files: Set<String>) {
         func path(_ index: Int) -> String { samples[index].video ?? "" }
         let hasVideos = samples.indices.contains { FileKind(path: path($0)) == .video }
@@ -244,7 +244,7 @@ extension VideoSet {
         var others: Set<Int> = []
         for (folder, indices) in folders.sorted(by: { $0.key < $1.key }) {
             let names = indices.map { path($0).fileName }.filter { FileKind(path: $0) != .text }
-            // Of a folder that cannot be listed, nothing else is known.
+            // If the folder cannot be listed, its videos stay as they are.
             guard
                 let scan = try? FolderScan(naming: names, in: folder.isEmpty ? "." : folder, options: options)
             else {
@@ -272,14 +272,14 @@ extension VideoSet {
         samples = samples.indices.filter { !others.contains($0) }.map { samples[$0] }
     }
 
-    /// The videos keep their ids and stay one model, whatever the manifest calls them.
+    /// Fills in videos from their rows in a manifest. They keep their ids and stay one model, whatever the manifest calls them.
     private mutating func takeRows(of manifest: String, for indices: [Int]) {
         let rows: [Sample]
         do {
             rows = try Manifest(file: manifest, isComplete: false, listsResults: true, options: options)
                 .samples
         } catch {
-            // A `metadata` file may be anybody's.
+            // A `metadata` file may belong to another program.
             if !manifest.fileName.hasPrefix("metadata") {
                 counts.note(.routine("\(manifest) is not used: \(error)"))
             }
@@ -302,8 +302,8 @@ extension VideoSet {
         }
     }
 
-    /// Takes out files that were named before, as in `videos videos/a.mp4`.
-    /// Paths are compared as bytes: for Swift, é is the same in either of its two spellings.
+    /// Removes files that were named before, as in `videos videos/a.mp4`. Paths are compared as bytes, because Swift strings
+    /// treat both Unicode forms of é as equal.
     private mutating func removeRepeated(_ earlier: Set<Data>, from start: Int) {
         for index in samples.indices[start...].reversed() {
             guard let video = samples[index].video, earlier.contains(Data(video.standardizedPath.utf8))
@@ -315,7 +315,7 @@ extension VideoSet {
     }
 }
 
-/// Shell patterns, for shells and callers that do not expand them.
+/// Expands shell wildcards, for shells and callers that do not.
 enum PathPattern {
     /// The path itself, or those that match the pattern. Throws: `TestSetError` for none.
     static func paths(_ word: String) throws -> [String] {
@@ -338,7 +338,7 @@ enum PathPattern {
 
     private static func matches(_ pattern: String) -> [String] {
         guard let first = pattern.firstIndex(where: { "*?[".contains($0) }) else { return [] }
-        // What appears in any of these folders may fit, too.
+        // These folders are recorded as inputs, because a new file in any of them may match too.
         let start = pattern[..<first].lastIndex(of: "/") ?? pattern.startIndex
         for end in pattern.indices[start...] where pattern[end] == "/" || end == pattern.startIndex {
             for folder in glob(String(pattern[..<end])) { FileDigests.current.see(folder) }

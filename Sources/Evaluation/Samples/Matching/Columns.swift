@@ -1,4 +1,6 @@
-/// What a step compares: for each name a key and a seed, or none (below 0).
+/// The key and the seed that one matching rule derives from each name. Names with equal keys belong to the same sample.
+///
+/// Both arrays are indexed like `Matcher.items`. A negative value means that the name has no key or no seed.
 struct Columns {
     var keys: [Int32]
     var seeds: [Int32]
@@ -14,7 +16,7 @@ struct Columns {
             && (seeds[one] == seeds[other] || seeds[one] < 0 || seeds[other] < 0)
     }
 
-    /// Names of two lists with equal keys, those of the earlier list first.
+    /// Returns, for each key and each pair of lists that have it, the names from the earlier list and those from the later one.
     func groups(_ items: [Matcher.Item]) -> [(ArraySlice<Int>, ArraySlice<Int>)] {
         let order = keys.indices.filter { keys[$0] >= 0 }.sorted { (keys[$0], $0) < (keys[$1], $1) }
         return order[...].runs { keys[$0] == keys[$1] }.flatMap {
@@ -25,7 +27,7 @@ struct Columns {
         }
     }
 
-    /// Pairs of names that fit; nil if one has two partners of the same seed in one list.
+    /// Returns the pairs of names that fit, or nil if a name has two partners with the same seed in one list.
     ///
     /// - Parameter shares: whether names of the first list that differ in folders and endings alone may have the same partner.
     func pairs(_ items: [Matcher.Item], shares: Bool) -> [Pair]? {
@@ -44,7 +46,7 @@ struct Columns {
         return pairs
     }
 
-    /// Those of `names` that several of `others` fit equally well, as they have one seed.
+    /// Returns the members of `names` that are ambiguous, because several of `others` fit them and have the same seed.
     func unclear(
         _ names: ArraySlice<Int>, among others: ArraySlice<Int>, _ items: [Matcher.Item], shares: Bool
     ) -> [Int] {
@@ -65,7 +67,7 @@ struct Columns {
 }
 
 extension ArraySlice<Int> {
-    /// Neighbours that belong together.
+    /// Splits the slice into runs of neighbours that belong together.
     fileprivate func runs(_ belong: (Int, Int) -> Bool) -> [ArraySlice<Int>] {
         var (runs, start): ([ArraySlice<Int>], Int) = ([], startIndex)
         for index in indices where index + 1 == endIndex || !belong(self[index], self[index + 1]) {

@@ -1,15 +1,15 @@
 import Files
 
-/// A file's name taken apart: the folders that it lies in, and the name without its ending.
+/// A path split into its folders and its name without the extension, for matching files by name.
 package struct FileName {
     private(set) var folders: [String] = []
-    /// Without the ending of a video, a picture or a text. With the folder that says its seed, as in `seed_7/cat`, or the one that
-    /// says everything else, as in `cat/seed_7`.
+    /// The name without the extension of a video, an image or a text. If a part of the path is only a seed, it includes one
+    /// folder: `seed_7/cat` or `cat/seed_7`.
     private(set) var leaf = ""
-    /// Whether a picture's path says that videos are made from it: `cat_first_frame.png`, `inputs/cat.png`.
+    /// Whether an image's path marks it as an input image: `cat_first_frame.png`, `inputs/cat.png`.
     private(set) var isInput = false
 
-    /// - Parameter isPicture: whether to leave out what says that it is an input.
+    /// - Parameter isPicture: whether to remove the marks of an input image, such as `_first_frame` or the folder `inputs`.
     init(_ path: String, isPicture: Bool = false) {
         let parts = path.utf8.split { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") }
             .map { String(Substring($0)) }.filter { $0 != "." }
@@ -41,7 +41,7 @@ package struct FileName {
         leaf = "\(folders.remove(at: min(index, folders.count - 1)))/\(leaf)"
     }
 
-    /// Without the `-audio` that ComfyUI adds to the copy with sound.
+    /// The name without the `-audio` that ComfyUI adds to the copy with sound.
     var stem: String {
         leaf.utf8.count > 6 && leaf.hasSuffix("-audio") ? String(leaf.dropLast(6)) : leaf
     }
@@ -58,7 +58,7 @@ package struct FileName {
         "jp2", "jxl", "txt",
     ]
 
-    /// Folders of pictures that videos are made from.
+    /// The usual names of folders with input images.
     package static let inputFolders: Set<String> = [
         "images", "first_frame", "first_frames", "input", "inputs", "input_image", "input_images",
         "condition", "conditions", "conditioning",
@@ -76,7 +76,7 @@ package struct FileName {
         return String(file[..<dot])
     }
 
-    /// `cat` for `cat_first_frame`, and for `cat.mp4_00`, the first frame of a file.
+    /// Removes the mark of a first frame: `cat_first_frame` and `cat.mp4_00` both become `cat`.
     private static func withoutFrame(_ name: String) -> String {
         let lower = name.lowercased()
         for end in ["first_frame", "first-frame", "first frame", "firstframe"]
@@ -93,7 +93,7 @@ package struct FileName {
     }
 }
 
-/// A name without its seed.
+/// A name split into its stem and its seed: `cat` and `7` for `cat_seed7`.
 struct SeededName: Hashable {
     var stem: String
     /// Digits as they are written; nil for a name without a seed.
@@ -103,7 +103,7 @@ struct SeededName: Hashable {
     /// Whether a word before the number says that it counts the videos of one prompt, as in `cat_sample0`.
     var isMarked = false
 
-    /// Seeds have 64 bits, and the numbers of videos one less.
+    /// Parses a seed. Seeds have 64 bits, but the numbers of videos only 63, so the top bit is dropped.
     static func number(_ digits: String) -> Int? { UInt64(digits).map { Int($0 & UInt64(Int64.max)) } }
 
     init(_ name: String) {
@@ -123,7 +123,7 @@ struct SeededName: Hashable {
     private static func text(_ letters: ArraySlice<UInt8>) -> String {
         String(decoding: letters, as: UTF8.self)
     }
-    /// The place behind the last letter before `end` that is no mark.
+    /// Returns `end`, moved back over the separators (or other bytes that satisfy `isMark`) directly before it.
     private static func end(_ letters: [UInt8], before end: Int, _ isMark: (UInt8) -> Bool = isMark) -> Int {
         var end = end
         while end > 0, isMark(letters[end - 1]) { end -= 1 }
@@ -154,7 +154,7 @@ struct SeededName: Hashable {
     /// Whether a part of a sample's own name would be taken for a seed, as in `apple_seed_1` or `seed_001`.
     static func isMistakable(_ name: String) -> Bool { spelled(Array("x_\(name)".utf8)) != nil }
 
-    /// `cat_seed7`, `cat-seed-7_out` and the like.
+    /// Parses names with the word `seed`, such as `cat_seed7` and `cat-seed-7_out`.
     private static func spelled(_ letters: [UInt8]) -> SeededName? {
         guard letters.count > word.count else { return nil }
         for start in 0..<letters.count - word.count where letters[start] | 0x20 == word[0] {
@@ -179,7 +179,7 @@ struct SeededName: Hashable {
         Array($0.utf8)
     }
 
-    /// `cat-1`, `0007_42`, `cat_s42`, `id__7`, `cat_00001_`.
+    /// Parses names that end in a number, such as `cat-1`, `0007_42`, `cat_s42`, `id__7` and `cat_00001_`.
     private static func counted(_ letters: [UInt8]) -> SeededName? {
         let isOpen = letters.last == UInt8(ascii: "_")
         let last = letters.count - (isOpen ? 1 : 0)
@@ -212,7 +212,7 @@ package struct PromptName: Sendable {
     package var prompt: String
     package var index: Int
 
-    /// nil for other names, such as `video-01`.
+    /// Returns nil for names of another form, such as `video-01`.
     package init?(_ path: String) {
         let name = FileName(path).leaf
         let seeded = SeededName(name)
@@ -224,7 +224,7 @@ package struct PromptName: Sendable {
 }
 
 extension Sample {
-    /// What files that belong to a video may call it: its id, and the path of its file.
+    /// The two names under which other files may refer to this sample: its id, and the path of its file.
     package var matchingNames: [SampleMatching.Name] {
         let file = file ?? reference?.withoutRange ?? id
         // Names in two Unicode forms were told apart by a number behind the path.

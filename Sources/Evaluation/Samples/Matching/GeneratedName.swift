@@ -5,11 +5,11 @@ import Hashing
 ///
 /// If the sample's id is not a plain file name, `<sample>` is a simplified id followed by a hash of the real one.
 struct GeneratedName {
-    /// With its final slash.
+    /// The folder, with its final slash.
     private let folder: Substring
     private let sample: Substring
     private let hash: Substring
-    /// `-seed0.mp4`
+    /// The end of the name, such as `-seed0.mp4`.
     private let rest: Substring
 
     private static let hashLength = 8
@@ -36,7 +36,7 @@ struct GeneratedName {
         return isHash ? hash : nil
     }
 
-    /// `pets/cat` for `pets_cat-HASH`, if the hash confirms it. Other files may be named without that folder.
+    /// The original id `pets/cat` of `pets_cat-HASH`, if the hash confirms it. Other files may be named without that folder.
     private var idWithFolder: String? {
         guard let hash = Self.finalHash(of: sample) else { return nil }
         let simplified = sample.dropLast(Self.hashLength + 1)
@@ -47,7 +47,7 @@ struct GeneratedName {
         return nil
     }
 
-    /// The paths of several lists, in which generated videos are called `<sample>-seed<N>`.
+    /// Removes the hashes from the paths of generated videos in several lists, leaving `<sample>-seed<N>`.
     ///
     /// Other programs write numbers and hashes into names too. So one stays if it tells two videos of a list apart, or if
     /// another file has it in its name.

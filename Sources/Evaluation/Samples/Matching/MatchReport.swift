@@ -1,7 +1,7 @@
 import Files
 import Records
 
-/// What became of files that belong to videos, such as prompts or real clips.
+/// Describes for the user how prompts, images or reference videos were matched with videos, and what was left over.
 package struct MatchReport: Sendable, Hashable {
     private var source: String
     /// The option's value that leads to `source`; nil for a file that was found.
@@ -9,13 +9,13 @@ package struct MatchReport: Sendable, Hashable {
     let use: SampleMatching.Use
     private(set) var rule: SampleMatching.Rule?
     private var videos: Int
-    /// Videos without a file, and files without a video.
+    /// The videos without a file. `unused` has the files without a video.
     private var without: [String] = []
     private var unused: [String]
     private var example: String?
-    /// What else was assumed about the files.
+    /// Further assumptions that were made about the files.
     var remarks: [String] = []
-    /// What the files belong to, such as `video`.
+    /// The noun for the items that the files belong to, such as `video`.
     var owner: String
 
     package init(
@@ -25,14 +25,14 @@ package struct MatchReport: Sendable, Hashable {
         owner = use.owner
         without = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
-        // The first pair is right under almost any wrong order.
+        // The example comes from the middle, because the first pair is right under almost any wrong order.
         example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map {
             "\(videos[$0]) has \(files[$1])"
         }
     }
 
-    /// One line for the matches of several models, or with several files. It has no example: the summary of a run chooses its
-    /// own by the first frames.
+    /// Returns one line for the matches of several models, or with several files. It has no example, because the summary of a
+    /// run chooses its own by the first frames.
     package static func text(of reports: [MatchReport]) -> String? {
         let notable = reports.filter { $0.text != nil }
         guard var joined = notable.last(where: { $0.rule != .name }) ?? notable.first else { return nil }
@@ -49,9 +49,9 @@ package struct MatchReport: Sendable, Hashable {
         return joined.text
     }
 
-    /// nil where every video has the file of its name, and no file is left over.
+    /// The message. It is nil if every video has the file of its name, and no file is left over.
     package var text: String? {
-        // Nobody doubts whose the only prompt beside a single video is.
+        // A single prompt next to a single video needs no explanation.
         let isPlain = rule == .name || rule == .order && use == .prompts && videos == 1
         guard !isPlain || !without.isEmpty || !unused.isEmpty || !remarks.isEmpty else { return nil }
         func examples(_ names: [String]) -> String {
@@ -77,7 +77,7 @@ package struct MatchReport: Sendable, Hashable {
 }
 
 extension SampleMatching.Use {
-    /// What the files belong to.
+    /// The noun for the items that the files belong to.
     fileprivate var owner: String { self == .import ? "sample" : "video" }
 
     fileprivate var noun: String {
@@ -108,14 +108,14 @@ extension SampleMatching.Rule {
         }
     }
 
-    /// Whether everybody sees that the names are equal.
+    /// Whether the rule matches only names or contents that are evidently the same, so that it is not a guess.
     package var isExact: Bool {
         [.content, .name, .words, .wordsAndSeed, .wordsAnySeed, .prompt].contains(self)
     }
 }
 
 extension SampleMatching.Failure {
-    /// What is wrong, with one way out.
+    /// Returns an error message with a remedy.
     ///
     /// - Parameter source: the file or folder that the second list comes from.
     /// - Parameter owner: what the first list holds, if not videos.
@@ -163,7 +163,7 @@ extension SampleMatching.Failure {
         }
     }
 
-    /// The same for prompts, with the options that may settle it.
+    /// Returns the failure as a question about prompts, with the options that may answer it.
     func question(_ source: String, owner: String) -> InputQuestion {
         let byOrder = InputQuestion.Answer(
             if: "prompts and \(owner)s are in the same order", [.match(.order)])
@@ -180,7 +180,7 @@ extension SampleMatching.Failure {
         }
     }
 
-    /// What is wrong, where `--match` may settle it.
+    /// Describes the problem without a remedy, for failures that `--match` may solve.
     private func problem(_ source: String, _ use: SampleMatching.Use, owner: String) -> String {
         switch self {
         case .ambiguous: return text(source, use, owner: owner)

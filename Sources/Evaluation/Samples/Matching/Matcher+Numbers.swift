@@ -1,3 +1,5 @@
+/// The matcher's entry point, and its rules for numbered names: lists that count from different numbers, and matching by
+/// position.
 extension Matcher {
     mutating func match(_ choice: SampleMatching.Choice?) throws(SampleMatching.Failure) -> SampleMatching {
         guard !lists.contains(where: \.isEmpty) else {
@@ -34,7 +36,7 @@ extension Matcher {
         return result(found.rule, found.columns, found.pairs)
     }
 
-    /// Takes what follows from the numbers of names, if no prompts speak against it.
+    /// Adopts a match that follows from numbers or positions, unless it is ambiguous or the prompts contradict it.
     private func take(_ columns: Columns, as rule: SampleMatching.Rule, _ found: inout Found) {
         guard let pairs = columns.pairs(items, shares: use.sharesFiles), promptsAgree(pairs) else { return }
         (found.rule, found.columns, found.pairs) = (rule, columns, pairs)
@@ -50,7 +52,7 @@ extension Matcher {
                 sample: key < 0 ? first + name : key,
                 seed: seed < 0 ? nil : SeededName.number(vocabulary.text(seed)))
         }
-        // Of names without a partner, several may have one key.
+        // Unmatched names may share a key, so they get sample numbers of their own.
         for list in lists {
             var taken = Set(list.filter { partners.has($0) }.map { matches[$0] })
             for name in list where !partners.has(name) && !taken.insert(matches[name]).inserted {
@@ -74,13 +76,13 @@ extension Matcher {
         return names[vocabulary.naturalOrder(of: names)[0]]
     }
 
-    /// Refuses a name without a partner that fits several others without one.
+    /// Throws if an unmatched name fits several other unmatched names.
     private func refuseAmbiguity(_ found: Found) throws(SampleMatching.Failure) {
         func refuse(_ name: Int, _ rivals: [Int]) throws(SampleMatching.Failure) {
             throw .ambiguous(items[name].name.text, rivals.sorted().map { items[$0].name.text })
         }
         for (columns, begun) in found.unclear {
-            // The first one is told: by the pair of lists, then by place.
+            // Only the first ambiguity is reported, ordered by the pair of lists and then by position.
             var first: (order: [Int], name: Int, rivals: [Int])?
             for (one, other) in columns.groups(items) {
                 for (names, others) in [(one, other), (other, one)] {
@@ -126,7 +128,8 @@ private struct Count {
 }
 
 extension Matcher {
-    /// Columns that count each list from its first number; nil where equal numbers mean the same.
+    /// Returns keys that count each list from its own first number, so that 0…3 matches 1…4. Returns nil if equal numbers
+    /// already mean the same sample.
     ///
     /// - Throws: `SampleMatching.Failure.numbering` where that cannot be told.
     private func recounted(_ found: Found) throws(SampleMatching.Failure) -> Columns? {
@@ -211,10 +214,11 @@ extension Matcher {
 
     /// Two lists whose equal numbers may be different samples.
     private struct Doubt {
-        /// A name, the one of the same number, and its neighbour; nil where no numbers are equal.
+        /// A name, the other list's name with the same number, and the one at the same position. It is nil if no numbers are
+        /// equal.
         var example: [Int]?
 
-        /// nil where there is no doubt.
+        /// Returns nil if there is no doubt.
         init?(_ one: Count, _ other: Count, isFound: Bool) {
             let distance = other.first - one.first
             let (few, many, way) =
@@ -232,8 +236,8 @@ extension Matcher {
     }
 }
 
-/// Whether the numbers of two lists are parts of one numbering, as the processes of a cluster write them: they mix, and none is
-/// in both. Those of clocks may mix, too, but lie far apart.
+/// Whether the numbers of two lists are parts of one numbering, as the processes of a cluster write them: they interleave, and
+/// none is in both. Time stamps may interleave too, but are far apart.
 private func areParts(_ one: some Collection<Int>, _ other: some Collection<Int>) -> Bool {
     guard let first = one.min(), let last = one.max(), let start = other.min(), let end = other.max() else {
         return false
@@ -243,7 +247,8 @@ private func areParts(_ one: some Collection<Int>, _ other: some Collection<Int>
 }
 
 extension Matcher {
-    /// The samples of names with certain seeds, where all lists have one in common.
+    /// Returns keys for lists that have the same samples with different seeds, or nil unless some sample has a certain seed in
+    /// every list.
     private func sameSamples() -> Columns? {
         var (columns, keys): (Columns, [[Word]: Int32]) = (Columns(count: items.count), [:])
         for (name, item) in items.enumerated() {
@@ -258,7 +263,7 @@ extension Matcher {
         return samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }.isEmpty ? nil : columns
     }
 
-    /// Names that were matched with their seeds, as samples with certain seeds; nil where that would change a pair.
+    /// Splits names that were matched as a whole into sample and certain seed. Returns nil if that would change a pair.
     private mutating func withSeeds(_ found: Found) -> Columns? {
         guard items.contains(where: \.hasCertainSeed) else { return nil }
         for depth in (0...(items.lazy.map(\.folders.count).max() ?? 0)).reversed() {
@@ -272,8 +277,9 @@ extension Matcher {
         return nil
     }
 
-    /// Takes samples apart of which one list has a single possible seed and another several: it would stand for all of them. Where
-    /// that is so for most samples of a list, it has one video for each.
+    /// Splits a sample into one for each number if one list has a single possible seed for it and another has several. The
+    /// single video would otherwise be paired with all of them. Nothing is split for a list that has one video for most
+    /// samples.
     private func apart(_ columns: Columns) -> Columns {
         var counts: [Int32: [Int: Int]] = [:]
         for (name, key) in columns.keys.enumerated()
@@ -297,7 +303,7 @@ extension Matcher {
         return columns
     }
 
-    /// The places of numbered names, where all lists are equally long.
+    /// Returns keys that match numbered names by position, or nil unless all lists are equally long.
     private func countedInOrder() -> Columns? {
         guard Set(lists.map(\.count)).count == 1 else { return nil }
         let hasLines = items.contains { $0.name.path == nil }
@@ -315,7 +321,8 @@ extension Matcher {
         return columns
     }
 
-    /// The places of titles that are counted from 0 or 1 without a gap, in that order: `0_a fox`, `1_a cat`; nil for others.
+    /// Returns the indices, in counting order, of titles that are numbered from 0 or 1 without a gap, such as `0_a fox` and
+    /// `1_a cat`. Returns nil for other names.
     private func counted(_ list: Range<Int>) -> [Int]? {
         guard items[list].allSatisfy({ $0.words.count > 1 }) else { return nil }
         let numbers = Series.counters(of: items[list].map(\.words)).map { $0.first.flatMap(vocabulary.value) }

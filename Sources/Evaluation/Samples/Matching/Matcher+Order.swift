@@ -1,11 +1,11 @@
-// `--match order`. One option covers prompts, images and reference videos, of which only some may need it. So names that match
-// are used, and the order decides the rest.
+// Implements `--match order`. The option covers prompts, images and reference videos, of which only some may need it. So names
+// that match are used, and the order decides the rest.
 extension Matcher {
-    /// What equal names say. That is nothing if only some numbers of a series are equal: 0 to 3 against 1 to 4 is what the
-    /// option is for.
+    /// Matches equal names. It finds nothing if only some numbers of a series are equal, because 0…3 against 1…4 is the case
+    /// that the option is for.
     mutating func equalNames() -> Found {
         var found = steps(areWeakAllowed: false)
-        // What is ambiguous by name is left to the order.
+        // Ambiguous names are left to be matched by order.
         try? addPromptsInNames(to: &found)
         let areNumbered =
             lists.contains { Series.main(of: items[$0].map(\.bare)) != nil }
@@ -40,7 +40,7 @@ extension Matcher {
         return columns
     }
 
-    /// In natural order of their first names. The rows of a file stay as they are, unless their names count them.
+    /// Sorts groups in natural order of their first names. The rows of a file keep their order, unless their names number them.
     private func sorted(_ groups: [[Int]]) -> [[Int]] {
         let first = items[groups[0][0]]
         let names = groups.map { items[$0[0]].name.text }

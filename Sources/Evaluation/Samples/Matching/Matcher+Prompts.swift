@@ -1,4 +1,4 @@
-// Prompts inside file names, between what a generator writes around them: `i2v-14B_1280*720_a_red_ball_20260301_100512`.
+// Finds prompts inside file names, among the text that a generator adds: `i2v-14B_1280*720_a_red_ball_20260301_100512`.
 extension Matcher {
     /// A prompt without its spaces and punctuation, which generators replace or drop.
     private struct Text {
@@ -133,9 +133,9 @@ extension Matcher {
     }
 }
 
-// One line of prompts for all seeds of a sample: `sample_0000_0` and `sample_0000_1` have the first line.
+// Gives one line of prompts to all seeds of a sample: `sample_0000_0` and `sample_0000_1` both get the first line.
 extension Matcher {
-    /// nil unless every video has a seed and there are as many samples as lines.
+    /// Returns keys that pair samples with lines, or nil unless every video has a seed and there are as many samples as lines.
     ///
     /// - Parameter isAsked: whether the user asked for the order. Otherwise the samples have to be numbered.
     func linesForSeeds(isAsked: Bool) -> Columns? {

@@ -1,5 +1,5 @@
 extension SampleMatching.Rule {
-    /// Those that are tried one after another.
+    /// The rules that are tried one after another. One attempt with a rule is called a step.
     fileprivate static let steps: [Self] = [
         .content, .name, .words, .wordsAndSeed, .wordsAnySeed, .prompt, .series, .affix, .affixAnySeed,
         .number,
@@ -7,26 +7,26 @@ extension SampleMatching.Rule {
 
     fileprivate var comparesSeeds: Bool { [.wordsAndSeed, .prompt, .series, .affix].contains(self) }
     fileprivate var ignoresSeeds: Bool { self == .wordsAnySeed || self == .affixAnySeed }
-    /// Whether it needs more than a few pairs.
+    /// Whether the rule is so loose that it counts only if it matches most names.
     fileprivate var isWeak: Bool { [.series, .affix, .affixAnySeed, .number].contains(self) }
 }
 
 extension Matcher {
-    /// The outcome of the last step that counts.
+    /// The state of the matching after the last accepted step.
     struct Found {
         var rule: SampleMatching.Rule?
         var columns: Columns
         var pairs: [Pair] = []
-        /// The lists whose plain numbers are seeds.
+        /// Whether bare numbers at the end of names are seeds, for each list.
         var plain: [Bool]
-        /// Whether pairs lie in folders of one name, so that no pair may lie in folders of different names.
+        /// Whether some pair is in folders of the same name. If so, no later pair may be in folders of different names.
         var hasClasses = false
         var partners: Partners
-        /// Steps in which something was ambiguous, and texts that begin several.
+        /// The steps that were ambiguous, each with the truncated names that are the beginning of several prompts.
         var unclear: [(columns: Columns, begun: [(name: Int, texts: [Int])])] = []
     }
 
-    /// Which names have partners in which lists.
+    /// Records in which other lists each name has a partner.
     struct Partners {
         private let lists: Int
         private var found: [Bool]
@@ -50,6 +50,8 @@ extension Matcher {
             partners: Partners([], items, lists: lists.count))
     }
 
+    /// Tries the rules from exact to loose, each with and without the names' folders.
+    ///
     /// - Parameter areWeakAllowed: whether names may match by a number or a part alone.
     mutating func steps(areWeakAllowed: Bool = true) -> Found {
         var found = nothingFound
@@ -107,13 +109,13 @@ extension Matcher {
         }
     }
 
-    /// Takes a step if it counts.
+    /// Tries one rule with `depth` folders in front of the names, and updates `found` if the result is acceptable.
     private mutating func attempt(_ rule: SampleMatching.Rule, _ depth: Int, _ found: inout Found) {
         var (columns, plain, keys) = columns(rule, depth: depth)
         let begun = rule == .prompt ? complete(&columns, keys) : []
         let pairs = begun.isEmpty ? columns.pairs(items, shares: use.sharesFiles) : nil
         if pairs == nil, !rule.isWeak, !rule.ignoresSeeds { found.unclear.append((columns, begun)) }
-        // It keeps all pairs, and adds pairs of names that had no partner there.
+        // The step must keep all earlier pairs, and may add only pairs of names that had no partner in each other's list.
         guard let pairs, pairs.count > found.pairs.count,
             found.pairs.allSatisfy({ columns.fit($0.one, $0.other) }),
             !pairs.contains(where: { pair in
@@ -177,9 +179,9 @@ extension Matcher {
 }
 
 extension Matcher {
-    /// The keys of a step. Plain numbers are seeds in the lists of which more names are then found elsewhere.
+    /// Computes the keys of a step. A list's bare numbers count as seeds if more of its names are then found in other lists.
     ///
-    /// - Returns: also the words of each key.
+    /// - Returns: the keys, whether each list's bare numbers are seeds, and the words of each key.
     func columns(_ rule: SampleMatching.Rule, depth: Int) -> (Columns, plain: [Bool], keys: [[Word]]) {
         var numbers: [[Word]: Int32] = [:]
         var keys: [[Word]] = []
@@ -233,7 +235,7 @@ extension Matcher {
             ? Array(item.folders.suffix(depth)) : item.folderWords.suffix(depth).flatMap(\.self)
     }
 
-    /// What a step compares of the names of a list; empty for none.
+    /// Returns the words that a rule compares for each name of a list. They are empty if the rule does not apply to the name.
     func texts(_ list: Int, _ rule: SampleMatching.Rule, plain: Bool) -> [[Word]] {
         let names = items[lists[list]]
         switch rule {
@@ -258,10 +260,10 @@ extension Matcher {
         }
     }
 
-    /// Compares prompts by their letters alone, and lets a long text without an equal stand for the one of another list that it
-    /// begins: many programs cut file names.
+    /// Compares prompts by their letters alone. A long text without an equal gets the key of the one text in another list that
+    /// begins with it, because many programs truncate file names.
     ///
-    /// - Returns: names that begin several texts, and a holder of each.
+    /// - Returns: the names that are the beginning of several texts, with one name for each of those texts.
     private func complete(_ columns: inout Columns, _ keys: [[Word]]) -> [(name: Int, texts: [Int])] {
         let shortest = 30
         let areGiven = items.indices.contains(where: hasPrompt)
@@ -307,6 +309,6 @@ extension Matcher {
         return several
     }
 
-    /// Texts with the same beginning that are looked at.
+    /// The largest number of texts with the same beginning that are examined.
     static let mostTexts = 1000
 }

@@ -1,4 +1,7 @@
-/// The names of all lists, one behind the other, with what steps compare.
+/// The algorithm behind `SampleMatching`. It holds the names of all lists in one array, split into the parts that the rules
+/// compare.
+///
+/// A name is identified by its index in `items`, and each list is a range of indices. `match(_:)` is the entry point.
 struct Matcher {
     typealias Word = Vocabulary.Word
 
@@ -7,7 +10,7 @@ struct Matcher {
         var name: SampleMatching.Name
         var folders: [Int32] = []
         var folderWords: [[Word]] = []
-        /// The name as it is written; nil for none.
+        /// The vocabulary's number for the name as it is written, or nil if there is no name.
         var leaf: Int32?
         var words: [Word] = []
         var bare: [Word] = []
@@ -20,7 +23,7 @@ struct Matcher {
 
         var innerFolder: [Word] { folderWords.last ?? [] }
 
-        /// Its words and seed. Plain numbers are seeds only where that is known.
+        /// Returns the name's words and seed. A bare number at its end counts as a seed only if `plain` is true.
         func read(plain: Bool) -> (words: [Word], seed: Int32?) {
             hasCertainSeed || plain ? (bare, seed) : (words, nil)
         }
@@ -44,7 +47,7 @@ struct Matcher {
             lists.append(items.count..<items.count + names.count)
             items += zip(names, paths[list]).map { Self.item($0, path: $1, list, use, &vocabulary) }
         }
-        // Pictures that are called inputs go before others.
+        // If some images are named as inputs, the others are ignored.
         if use == .beside, items.contains(where: { $0.list == 1 && $0.isInput }) {
             for index in lists[1] where !items[index].isInput {
                 items[index] = Item(list: 1, name: items[index].name)
@@ -62,7 +65,7 @@ struct Matcher {
         (self.items, self.lists, self.vocabulary) = (items, lists, vocabulary)
     }
 
-    /// - Parameter path: what is compared in place of the name's own.
+    /// - Parameter path: the path to compare instead of `name.path`.
     private static func item(
         _ name: SampleMatching.Name, path: String?, _ list: Int, _ use: SampleMatching.Use,
         _ vocabulary: inout Vocabulary
@@ -84,9 +87,9 @@ struct Matcher {
         return item
     }
 
-    /// Whether no two prompts of a pair differ.
+    /// Whether the two names of every pair have the same prompt, as far as they have one.
     ///
-    /// - Parameter mayDiffer: whether the prompts of equal names may; but neither may be another sample's.
+    /// - Parameter mayDiffer: whether a pair's prompts may differ, provided that neither belongs to another sample.
     func promptsAgree(_ pairs: [Pair], mayDiffer: Bool = false) -> Bool {
         pairs.allSatisfy { pair in
             let (one, other) = (items[pair.one], items[pair.other])
@@ -103,7 +106,7 @@ struct Matcher {
     }
 }
 
-/// Two names of different lists that belong together, by their places among all; the first one's list comes first.
+/// Two matched names, by their indices in `Matcher.items`. `one` is from the earlier list.
 struct Pair: Hashable {
     var one: Int
     var other: Int

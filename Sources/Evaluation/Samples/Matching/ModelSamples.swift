@@ -10,12 +10,12 @@ struct ModelSamples {
         let found: Sample
         /// Shared with the samples that may come from the same prompt.
         var group: String?
-        /// Equal for the videos of one sample within a model.
+        /// A key that is equal for the videos of one sample within a model.
         var sample: String
         var seed: Int?
-        /// What is compared with the videos of other models.
+        /// The name that is compared with the videos of other models.
         var name: SampleMatching.Name
-        /// nil if the sample is called like the video without its seed.
+        /// The sample's id, or nil if it is the video's name without the seed.
         var sampleID: String?
         /// Whether a pattern or a manifest gives both its sample and its seed, so that nothing is left to decide.
         var isStated = false
@@ -28,9 +28,9 @@ struct ModelSamples {
         }
     }
 
-    /// Model by model.
+    /// The videos of all models, one model after another.
     private(set) var videos: [Video] = []
-    /// Says that rows have joined videos.
+    /// A note that videos were joined into one sample because they match the same row of prompts.
     private(set) var rowNote: String?
     /// Says which seeds were guessed. Rows are better evidence, so it is nil if they have a note.
     private(set) var seedNote: String?
@@ -52,13 +52,13 @@ struct ModelSamples {
         if rowNote == nil { seedNote = zip(readings, models).compactMap { $0.note(on: $1) }.first }
     }
 
-    /// Whether some videos have no prompts, images or reference videos of their own.
+    /// Whether videos can be seeds of one sample: they have equal inputs, and no separate reference videos.
     private mutating func mayBeOneSample(_ videos: [Sample]) -> Bool {
         videos.haveEqualInputs
             && Set(videos.map { FileName($0.id).leaf }).intersection(referenceNames).count < 2
     }
 
-    /// Seeds are guessed for all models or for none.
+    /// Reads the seeds in each model's names. Seeds are guessed for all models or for none.
     private mutating func readings(of models: [ModelVideoFolder]) -> [SeedReading] {
         var readings = models.map { SeedReading($0) }
         let families = zip(models, readings).flatMap { model, reading in
@@ -113,7 +113,8 @@ struct ModelSamples {
         }
     }
 
-    /// A list may repeat each prompt for its seeds. One or two prompts for all videos say nothing about seeds.
+    /// Groups videos with equal prompts, since a list may repeat each prompt for its seeds. One or two prompts for all videos
+    /// say nothing about seeds.
     private mutating func groupEqualPrompts(of videos: inout [Video]) {
         let prompted = videos.indices.filter {
             videos[$0].group == nil && !videos[$0].isStated && videos[$0].found.prompt != nil
@@ -185,7 +186,7 @@ package enum PresumedGroup {
     /// The value for `Sample.group`.
     static func label(_ name: String) -> String { prefix + name }
 
-    /// The same for samples whose videos have equal first frames.
+    /// The value of `Sample.group` for samples whose videos have equal first frames.
     package static func frameLabel(_ sample: String) -> String { framePrefix + sample }
 
     package static func isOfFirstFrame(_ group: String?) -> Bool { group?.hasPrefix(framePrefix) == true }

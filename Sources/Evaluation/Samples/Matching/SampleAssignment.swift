@@ -3,13 +3,13 @@ import Foundation
 
 /// Decides which finished videos of several models are the same sample. With a test set, ``VideoMatch`` does that.
 ///
-/// A video belongs to the sample of its inputs. Its name places it if no other model has those inputs, and names that are no
-/// guess overrule the inputs. Where both agree, the names also give the seeds: `cat_42` has the seed 42 if another model calls the
-/// sample `cat`.
+/// Videos with the same prompt or input image belong to the same sample. Names decide if no other model has a video's inputs,
+/// and names that match without a guess overrule the inputs. Where both agree, the names also give the seeds: `cat_42` has the
+/// seed 42 if another model calls the sample `cat`.
 struct SampleAssignment {
     private typealias MatchedSample = SampleMatching.MatchedSample
 
-    /// By video, its sample and the evidence for it.
+    /// The sample of each video, and the evidence for it.
     private struct Placement {
         var matches: [MatchedSample]
         var origins: [VideoRow.Origin]
@@ -20,7 +20,7 @@ struct SampleAssignment {
 
     /// The videos with the ids of their samples.
     private(set) var table: VideoTable
-    /// What was guessed, and how the models were matched.
+    /// Notes on what was guessed, and on how the models were matched.
     private(set) var notes: [String]
     /// The one of `notes` that is about guessed seeds.
     let seedNote: String?
@@ -38,7 +38,7 @@ struct SampleAssignment {
         self = assign(models)
         guard !isShared, models.count > 2 else { return }
 
-        // A model without partners costs the others nothing.
+        // A model that matches no other must not keep the others from being paired.
         let groups = Self.groups(of: models, assign)
         let paired = groups.filter { $0.count > 1 }
         guard !paired.isEmpty else { return }
@@ -110,7 +110,7 @@ struct SampleAssignment {
 
     private static let mostComparedModels = 8
 
-    /// Joins the samples of each model. nil if the models have no samples in common.
+    /// Matches the samples across models. Returns nil if they have none in common.
     private mutating func match(_ ownPlacement: Placement) -> Placement? {
         let subject = models.map(\.name).joined(separator: ", ")
         var matching: SampleMatching?
@@ -181,7 +181,7 @@ extension SampleAssignment {
         // Prompts that followed a wrong counter are wrong, too. The check of the first frames corrects both.
         let misled = contradicted.map { videos[$0] }.filter { $0.found.row.origins[.prompt] == .guessed }
         guard Set(misled.map(\.model)).count < 2 else { return nil }
-        // A counter that has moved for one video may have moved for any.
+        // If the numbering has shifted for one video, it may have shifted for any.
         let areGuessesVoid = rule == nil || !contradicted.isEmpty
         guard areGuessesVoid || !inputs.areRepeated else { return nil }
 
@@ -242,7 +242,8 @@ extension SampleAssignment {
         return placement(videos.grouped(by: \.model).map { $0.map(matchedSample) }, by: nil)
     }
 
-    /// What names call seeds are samples if they have inputs of their own, or if the user takes them as categories.
+    /// Builds a placement from matches. Apparent seeds become separate samples if their inputs differ, or if the user takes
+    /// them as categories.
     ///
     /// - Parameter matches: by model and video.
     private func placement(_ matches: [[MatchedSample]], by matching: SampleMatching?) -> Placement {

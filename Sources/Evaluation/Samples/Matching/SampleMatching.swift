@@ -1,9 +1,10 @@
-/// Which names of several lists belong to the same sample.
+/// Finds which names in several lists belong to the same sample, such as `cat_seed0.mp4` among videos and `cat.png` among
+/// images.
 ///
-/// Rules are tried from exact to similar, and each counts for all names or for none. What would be a guess is an error. Takes time
-/// in proportion to the number of names, but for sorting.
+/// Rules are tried from exact to loose, and each applies to all names or to none. An ambiguous match is an error. Apart from
+/// sorting, the time is proportional to the number of names.
 public struct SampleMatching: Sendable {
-    /// What is known of a name's sample.
+    /// One entry of a list: a path, with the prompt and the content hash if they are known.
     package struct Name: Sendable, Hashable {
         /// A path; nil for a line in a file of prompts.
         package var path: String?
@@ -18,7 +19,7 @@ public struct SampleMatching: Sendable {
         var text: String { path ?? prompt ?? "" }
     }
 
-    /// What the lists are. Videos come first where there are two kinds.
+    /// The kind of lists that are matched. With two kinds, the videos come first, except for `import`.
     package enum Use: String, Sendable {
         case prompts, images
         /// Pictures that lie among the videos.
@@ -36,9 +37,9 @@ public struct SampleMatching: Sendable {
     }
 
     public enum Choice: String, Sendable, CaseIterable {
-        /// Numbers in names mean what they say.
+        /// Equal numbers in names mean the same sample.
         case name
-        /// The first belongs to the first, whatever they are called.
+        /// Items are matched by position, whatever they are called.
         case order
     }
 
@@ -46,12 +47,12 @@ public struct SampleMatching: Sendable {
     package enum Rule: String, Sendable, CaseIterable {
         case content, name, words
         case wordsAndSeed = "words+seed"
-        /// Every video has a seed of its own.
+        /// Equal words, ignoring seeds, as when every video has a seed of its own.
         case wordsAnySeed = "words+any"
         case prompt
         /// The numbers of names that differ in nothing else.
         case series
-        /// Without what all names of a list begin and end with.
+        /// Equal names after removing the prefix and suffix that all names of a list share.
         case affix
         case affixAnySeed = "affix+any"
         case number
@@ -66,22 +67,22 @@ public struct SampleMatching: Sendable {
     package struct MatchedSample: Sendable, Hashable {
         /// Equal for names of the same sample.
         package var sample: Int
-        /// nil for a name without one.
+        /// The seed, or nil if the name has none.
         package var seed: Int?
 
         package init(sample: Int, seed: Int? = nil) { (self.sample, self.seed) = (sample, seed) }
     }
 
-    /// nil where there is nothing to match.
+    /// The rule that matched the names, or nil if there was nothing to match.
     package internal(set) var rule: Rule?
-    /// By list and name.
+    /// The sample and seed of each name in each list.
     package internal(set) var matches: [[MatchedSample]]
-    /// By list: the names that belong to no other.
+    /// The indices of the unmatched names in each list.
     package internal(set) var left: [[Int]]
-    /// The places of names in two lists that belong together; empty for more lists.
+    /// The indices of the matched names in two lists. It is empty if there are more lists.
     package internal(set) var pairs: [(Int, Int)] = []
 
-    /// By name of the first of two lists: the names of the second one that belong to it.
+    /// The indices of the matching names in the second list, for each name in the first.
     package var partners: [[Int]] {
         var partners = [[Int]](repeating: [], count: matches[0].count)
         for (one, other) in pairs { partners[one].append(other) }
@@ -106,7 +107,7 @@ extension SampleMatching {
         var choice: Choice?
     }
 
-    /// - Parameter choice: what the user says; nil if nothing.
+    /// - Parameter choice: the value of `--match`, if given.
     /// - Throws: `Failure`.
     package init(_ lists: [[Name]], for use: Use, by choice: Choice? = nil) throws(Failure) {
         self = try ReadingCache.value(for: Request(lists: lists, use: use, choice: choice)) {
@@ -137,7 +138,8 @@ extension SampleMatching {
         return Self.origins(ofEqual: names, matches[list], by: choice)
     }
 
-    /// Equal names are a guess, too, if only a number tells two samples apart: a counter moves up after a failed job.
+    /// Returns the evidence for equal names. They are still a guess if only a number tells two samples apart, because a counter
+    /// shifts after a failed job.
     static func origins(ofEqual names: [String], _ matches: [MatchedSample], by choice: Choice?) -> [VideoRow
         .Origin]
     {
@@ -157,11 +159,11 @@ extension String {
 }
 
 extension SampleMatching {
-    /// Tries one way of calling the first list after the other, until one finds anything. A longer path may also decide what is
-    /// ambiguous: `cat/1.mp4` belongs to `real/cat/1.mp4` if the folder `cat` alone is scored. Ids of a test set stay as they are.
+    /// Tries alternative names for the first list in turn, until one set matches. A longer path may also resolve an ambiguity:
+    /// `cat/1.mp4` belongs to `real/cat/1.mp4` if the folder `cat` alone is scored. For an import, an ambiguity is final.
     ///
-    /// - Parameter names: as for samples that have an id and a file.
-    /// - Throws: the `Failure` of the first.
+    /// - Parameter names: the alternative lists, such as the samples' ids and the paths of their files.
+    /// - Throws: the `Failure` of the first alternative.
     package init(
         trying names: [[Name]], with others: [Name], for use: Use, by choice: Choice? = nil
     ) throws(Failure) {

@@ -1,12 +1,12 @@
 import Files
 
-/// Which of its sample's videos each finished video is. Tests pair the videos that have the same sample and number.
+/// Numbers the finished videos of each sample. Statistical tests pair the videos that have the same sample and number.
 ///
-/// The number is the seed. Only where every sample has seeds of its own, as random ones are, they are counted from 0.
+/// The number is normally the seed. If every sample has different seeds, as with random ones, its videos are counted from 0.
 struct SeedNumbers {
     typealias MatchedSample = SampleMatching.MatchedSample
 
-    /// By model, in the order of its videos.
+    /// The numbers of each model's videos, in their order.
     private(set) var numbers: [[Int]] = []
     /// Whether some videos have the same number although their seeds differ.
     private var pairsDifferentSeeds = false

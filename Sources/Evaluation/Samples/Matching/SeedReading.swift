@@ -1,6 +1,6 @@
 import Files
 
-/// What the names of one model's videos say about their samples and seeds.
+/// Infers samples and seeds from the names of one model's videos.
 ///
 /// A name may state its seed, as `cat_seed7` does. Other numbers are judged by all names together. They are taken for seeds if
 /// samples are hardly ever numbered that way. If they could be either, the videos stay samples, but form groups for the tests.
@@ -9,12 +9,12 @@ struct SeedReading {
         /// The path without the seed and the ending.
         var sample: String
         var seed: Int?
-        /// false if the name states the seed.
+        /// Whether the seed was guessed. It is false if the name states the seed.
         var isGuessed: Bool
         /// Whether `sample` lacks a time stamp that the name has.
         var hadTimeStamp = false
 
-        /// The same without the time at which the video was written.
+        /// A copy without the time stamp in the sample's name.
         var untimed: Seeded {
             var plain = self
             plain.sample = TimeStamp.removed(from: sample)
@@ -39,19 +39,19 @@ struct SeedReading {
         }
     }
 
-    /// What was concluded from numbers that are not called seeds.
+    /// The conclusion about numbers that the names do not call seeds.
     struct Guess {
         /// The position of such a name.
         var example: Int
-        /// false if the videos only form groups.
+        /// Whether the numbers are taken as seeds. If not, the videos only form groups.
         var areSeeds: Bool
     }
 
-    /// By name; nil for one without a seed.
+    /// The sample and seed of each name, or nil for a name without a seed.
     private(set) var seeded: [Seeded?]
-    /// By name; equal for those that may be seeds of one sample.
+    /// A group label for each name. It is equal for names that may be seeds of one sample.
     private(set) var groups: [String?]
-    /// By name: the sample and seed that a member of a group has if the group is one sample.
+    /// The sample and seed that each member of a group would have if the group were one sample, by the name's index.
     private var possible: [Int: Seeded] = [:]
     private(set) var guess: Guess?
     private let files: [FileName]
@@ -96,7 +96,7 @@ struct SeedReading {
         return keys.indices.filter { guess != nil && keys[$0] != nil }.twins { keys[$0] }
     }
 
-    /// By name: the same with its seed spelled out, if every group is one sample; nil for a name without a seed.
+    /// Each name with its seed spelled out, assuming that every group is one sample. It is nil for a name without a seed.
     var spelledNames: [String?] { names.indices.map { (possible[$0] ?? seeded[$0])?.spelled } }
 
     private func path(_ index: Int, named name: String) -> String {
@@ -107,7 +107,8 @@ struct SeedReading {
 // MARK: - Seeds
 
 extension SeedReading {
-    /// In `2025-03-01-12:00:07_seed42_a cat`, each seed of a sample has another time.
+    /// Removes time stamps if that joins the seeds of a sample. In `2025-03-01-12:00:07_seed42_a cat`, each seed has another
+    /// time.
     private mutating func removeTimeStamps() {
         let stated = seeded.compactMap(\.self)
         let untimed = stated.map(\.untimed)
@@ -135,7 +136,8 @@ extension SeedReading {
         guess = Guess(example: example, areSeeds: true)
     }
 
-    /// `cat_01` and `cat_1` do not have it: the clips of a class are numbered like that.
+    /// Whether final numbers look like seeds. Those of `cat_01` and `cat_1` do not: the clips of a class are numbered like
+    /// that.
     private static func haveFormOfSeeds(_ videos: Set<SeededName>, stems: Set<String>, numbers: Set<String>)
         -> Bool
     {
@@ -165,7 +167,7 @@ extension SeedReading {
         var after: String
 
         var rest: String { "\(before){seed}\(after)" }
-        /// `cat_` for `cat_v2`.
+        /// The name without the number and the letters before it: `cat_` for `cat_v2`.
         var withoutWord: String {
             String(before.dropLast(before.reversed().prefix(while: \.isLetter).count)) + after
         }
@@ -191,7 +193,8 @@ extension SeedReading {
         }
     }
 
-    /// At each number that begins or ends a word of the name, the last one first. `cat_v2` has one, `cat2` and `0a3f` have none.
+    /// Divides a name at each word that is a number or ends in one, the last first. `cat_v2` has one division; `cat2` and
+    /// `0a3f` have none.
     private func divisions(ofName index: Int) -> [Division] {
         let name = files[index].stem
         let words = name.split { "-_ .()".contains($0) }
@@ -226,7 +229,7 @@ extension SeedReading {
         return !areCategories && videos <= mostVideos * families.count && (numbersRepeat || wordsDiffer)
     }
 
-    /// In `run0/cat` and `run1/cat`, or `42/cat` and `123/cat`, folders that differ only in a number have the same names.
+    /// Groups equal names in folders that differ only in a number, as in `run0/cat` and `run1/cat`, or `42/cat` and `123/cat`.
     private mutating func readNumberedFolders() {
         func folderForm(_ index: Int) -> String? {
             guard seeded[index] == nil, let folder = files[index].folders.last else { return nil }
@@ -256,7 +259,7 @@ extension SeedReading {
     /// Shorter names, such as `playing ice hockey`, are more likely those of classes.
     private static let fewestWordsOfPrompt = 4
 
-    /// In `0_a_cat_runs/000001`, each prompt has a folder with a few numbered videos.
+    /// Groups the few numbered videos in a folder that is named after a prompt, as in `0_a_cat_runs/000001`.
     private mutating func readFoldersOfPrompts() {
         let numbered = names.indices.filter {
             seeded[$0] == nil && !files[$0].folders.isEmpty && SeededName.number(files[$0].stem) != nil
@@ -267,7 +270,7 @@ extension SeedReading {
             let words = files[family[0]].folders.last?.split { "-_ ".contains($0) } ?? []
             return words.count >= Self.fewestWordsOfPrompt
         }
-        // The clips of classes are often counted through.
+        // The clips of classes are often numbered consecutively across folders.
         let numbersRepeat = 2 * Set(videos.map { files[$0].stem }).count <= videos.count
         guard families.count >= Self.fewestGroups, 2 * prompts > families.count,
             2 * videos.count > names.count,
@@ -282,7 +285,7 @@ extension SeedReading {
         guess = Guess(example: families[0][0], areSeeds: false)
     }
 
-    /// In `seed1/cat_sample0`, a second number counts the videos of one prompt.
+    /// Groups names such as `seed1/cat_sample0`, in which a second number counts the videos of one prompt.
     private mutating func readRepetitionsOfSeeds() {
         let stems = names.map { $0.isCertain ? SeededName($0.stem) : nil }
         guard Set(stems.compactMap { $0?.isMarked == true ? $0?.stem : nil }).count > 1 else { return }

@@ -5,17 +5,19 @@ import Media
 struct SharedInputs {
     /// The strongest of the inputs that were compared.
     let link: VideoRow.Link
-    /// By video; nil if its inputs are missing, fit several samples, or join it with nothing.
+    /// The shared sample of each video. It is nil if the video's inputs are missing, fit several samples, or match nothing
+    /// else.
     private(set) var samples: [Int?]
     /// Whether different samples have equal inputs, as one image with two unknown prompts has.
     private(set) var areRepeated = false
-    /// By sample, the models that have it.
+    /// The models that have each shared sample.
     private var holders: [Set<Int>] = []
     /// The models most of whose videos have one of the samples.
     private var sharingModels: Set<Int> = []
     private let videos: [ModelSamples.Video]
 
-    /// A model may have rewritten all prompts or resized all images. Then the other input is compared alone.
+    /// Compares images and prompts together or one of them alone, whichever pairs the most models. A model may have rewritten
+    /// all prompts or resized all images.
     ///
     /// - Parameter samples: the videos of each sample within a model.
     init?(_ videos: [ModelSamples.Video], samples: [[Int]], namedBy rule: SampleMatching.Rule?) {
@@ -89,7 +91,7 @@ struct SharedInputs {
         }
     }
 
-    /// An image that was only resized or saved again is still its sample's.
+    /// Whether two images show different things. A resized or re-encoded copy is not unrelated.
     private static func areUnrelated(_ path: String, _ other: String) throws -> Bool {
         let image = GreyImage(try MediaDecoder().image(at: path))
         let views = GreyImage(try MediaDecoder().image(at: other)).patterns(fittedTo: image.aspectRatio)

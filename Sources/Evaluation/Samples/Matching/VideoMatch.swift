@@ -8,15 +8,15 @@ import Media
 /// `cat`.
 package struct VideoMatch: Sendable {
     package enum Rule: String, Sendable, CaseIterable, Codable {
-        /// By the folder's manifest if there is one; otherwise by id, then by prompt.
+        /// Uses the folder's manifest if there is one, otherwise ids, and then prompts.
         case automatic = "auto"
-        /// By a manifest with columns for sample and video.
+        /// Uses a manifest with columns for sample and video.
         case manifest
-        /// By file names that equal the sample's id.
+        /// Uses file names that equal the sample's id.
         case id
-        /// By VBench's file names, `<prompt>-<index>.mp4`.
+        /// Uses VBench's file names, `<prompt>-<index>.mp4`.
         case prompt = "vbench"
-        /// By names of which the numbers mean what they say, whatever number the others begin with.
+        /// Uses names, and matches equal numbers even if the lists count from different numbers.
         case name
         /// The first video belongs to the first sample, whatever they are called.
         case order
@@ -33,7 +33,7 @@ package struct VideoMatch: Sendable {
 
     /// All videos, also those without a sample.
     package var table = VideoTable([])
-    /// With notes on what was guessed.
+    /// The counts of the files, with notes on what was guessed.
     package private(set) var files = FileCounts(noun: "video")
     package private(set) var seedNote: String?
     /// Why the names of a model's videos cannot be used. Their first frames may still fit the samples.
@@ -42,7 +42,7 @@ package struct VideoMatch: Sendable {
     package private(set) var excluded: [Sample] = []
     private let samples: [Sample]
     private var followsManifest = false
-    /// Where a manifest lists each video.
+    /// The line on which a manifest lists each video.
     private var lines: [String: Int] = [:]
 
     /// - Parameter words: folders, manifests and patterns, as `score` takes them.
@@ -70,7 +70,7 @@ package struct VideoMatch: Sendable {
         table.settleArrayRanges()
     }
 
-    /// Videos that need not exist.
+    /// Matches video names from a table. The files need not exist.
     init(names: [String], in file: String, of samples: [Sample]) {
         self.samples = samples
         var model = ModelVideoFolder(name: file, given: VideoSet())
@@ -194,8 +194,8 @@ extension VideoMatch {
         table.rows += rows
     }
 
-    /// In `apple_seed_1_seed0`, the test set says where the sample's name ends. nil unless some samples have such names, and all
-    /// videos have a sample's name and a seed.
+    /// Splits names such as `apple_seed_1_seed0`, where only the test set says where the sample's name ends. Returns nil unless
+    /// some samples have such names, and all videos have a sample's name and a seed.
     private func samplesNamedLikeSeeds(of videos: [Sample]) -> [(id: String, seed: Int)]? {
         guard samples.contains(where: { SeededName.isMistakable($0.id.fileName) }) else { return nil }
         let samplesByName = Dictionary(grouping: samples, by: \.id.fileName)
@@ -209,7 +209,7 @@ extension VideoMatch {
         return named.count == videos.count ? named : nil
     }
 
-    /// By video; nil if no manifest states them.
+    /// Returns the sample id that a manifest states for each video, or nil if no manifest does.
     private func statedSamples(of videos: [Sample]) -> [String?]? {
         let ids = Set(samples.map(\.id))
         let known = videos.map { $0.statedSample ?? $0.id }.map { ids.contains($0) ? $0 : nil }
@@ -277,7 +277,7 @@ extension VideoMatch {
         return nil
     }
 
-    /// Names a stated input that differs from the test set's.
+    /// Warns about the first input that a manifest states and that differs from the test set's.
     private mutating func noteUnusedInputs(of rows: [VideoTable.Row]) {
         let byID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         for row in rows {
@@ -301,7 +301,7 @@ extension VideoMatch {
 // MARK: - Results
 
 extension VideoMatch {
-    /// Sorted by sample, in the test set's order, then by seed.
+    /// The videos that have a sample, sorted by sample in the test set's order, then by seed.
     package var matched: [VideoTable.Row] {
         let bySample = Dictionary(grouping: table.rows.sorted { $0.seed < $1.seed }, by: \.sample.id)
         return samples.flatMap { bySample[$0.id] ?? [] }

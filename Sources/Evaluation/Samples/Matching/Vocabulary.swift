@@ -1,15 +1,15 @@
 import Files
 import Foundation
 
-/// Words and texts as numbers, so that names are compared quickly.
+/// Gives each word and text an integer id, so that names are compared quickly.
 struct Vocabulary {
-    /// A run of letters, or a number. Those of numbers are odd.
+    /// The id of a run of letters or digits. The ids of numbers are odd.
     typealias Word = Int32
 
     private struct Exact: Hashable {
         var text: String
 
-        /// For Swift, é is the same in either of its two Unicode forms.
+        /// Compares bytes, because Swift strings treat both Unicode forms of é as equal.
         static func == (one: Exact, other: Exact) -> Bool { one.text.hasSameBytes(as: other.text) }
 
         func hash(into hasher: inout Hasher) {
@@ -25,7 +25,7 @@ struct Vocabulary {
 
     func text(_ word: Word) -> String { texts[Int(word >> 1)] }
 
-    /// nil for letters, and for numbers of more than 18 digits, which count nothing.
+    /// Returns a word's numeric value, or nil for letters and for numbers too large for `Int`.
     func value(_ word: Word) -> Int? { Self.isNumber(word) ? Int(text(word)) : nil }
 
     /// The number of a text that is compared as it is written.
@@ -36,7 +36,7 @@ struct Vocabulary {
         return Int32(texts.count - 1)
     }
 
-    /// Every run of letters and marks in lower case, and every run of digits without its leading zeros.
+    /// Splits a text into runs of letters in lower case, and runs of digits without leading zeros.
     mutating func words(_ text: String) -> [Word] {
         let isPlain = text.utf8.allSatisfy { $0 < 0x80 }
         // Greek has two small letters for one capital.
@@ -69,7 +69,7 @@ struct Vocabulary {
                 letter &- UInt8(ascii: "0") < 10 ? .digit : letter &- UInt8(ascii: "a") < 26 ? .letter : .none
         }
 
-        /// One for each byte.
+        /// Returns the kind of each byte of a UTF-8 text.
         static func all(of letters: [UInt8]) -> [Kind] {
             String(decoding: letters, as: UTF8.self).unicodeScalars.flatMap { scalar in
                 let kind = scalar.isASCII ? Kind(UInt8(scalar.value)) : scalar.isPartOfWord ? .letter : .none
@@ -78,9 +78,9 @@ struct Vocabulary {
         }
     }
 
-    /// The natural order of names: words before numbers, numbers by their value.
+    /// Sorts names in natural order: numbers come before words, and are compared by value.
     ///
-    /// - Returns: their places among the names.
+    /// - Returns: the indices of the names in that order.
     mutating func naturalOrder(of names: [String]) -> [Int] {
         let words = names.map { self.words($0) }
         return names.indices.sorted { one, other in

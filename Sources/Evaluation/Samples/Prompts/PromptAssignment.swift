@@ -1,10 +1,10 @@
 import Records
 
-/// Chooses the reading of a file of prompts whose keys are the names of the videos.
+/// The match between videos and one reading of a file of prompts. `best(of:…)` chooses the reading whose keys name the videos.
 struct PromptAssignment {
     let reading: PromptReading
     let matching: SampleMatching
-    /// By video.
+    /// The prompt of each video, or nil if it has no unique row.
     private let prompts: [String?]
 
     var count: Int { prompts.count { $0 != nil } }
@@ -12,13 +12,14 @@ struct PromptAssignment {
     private var isBroad: Bool { 2 * count > min(prompts.count, reading.entries.count) }
     private var isByPosition: Bool { matching.rule == .order }
 
-    /// In a column of names, only the rows that are used count. Any other column is no key if it repeats a value.
+    /// An error if a key has two different prompts. In a column of names, only the matched rows count; in any other column, all
+    /// do.
     private var conflict: TestSetError? {
         guard reading.kind <= .likelyIDs else { return reading.conflict }
         return matching.pairs.lazy.compactMap { reading.conflicts[$0.1] }.first
     }
 
-    /// Equal names are better evidence than equal numbers within names.
+    /// A rank that is compared lexicographically: a broad match first, then an exact rule, then the number of matches.
     private var strength: [Int] {
         let isExact = matching.rule?.isExact == true
         return [isBroad ? 1 : 0, isExact ? 1 : 0, count]
@@ -112,8 +113,8 @@ struct PromptAssignment {
         return byPosition
     }
 
-    /// Unsorted ids such as 1066, 31 and 507 may have been generated row by row, or in ascending order. Only the rows' images
-    /// could show which.
+    /// Throws if rows are matched by position, but their ids are unsorted, such as 1066, 31 and 507. The videos may have been
+    /// generated row by row or in ascending order, and only the rows' images could show which.
     func requireOneOrder(of videos: [Sample], file: String) throws {
         let names = reading.entries.compactMap(\.name)
         guard isByPosition, Set(names.map(\.letters)).count == 1, !SampleMatching.countRows(names),

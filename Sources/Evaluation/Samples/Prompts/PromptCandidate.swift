@@ -2,13 +2,13 @@ import Files
 import Foundation
 import Records
 
-/// A file in a folder, or a set of like files, that may hold the prompts of its samples.
+/// A file in a folder, or a set of similar files, that may hold the prompts of the folder's samples.
 struct PromptCandidate {
     /// From the strongest evidence to the weakest.
     enum Kind: Comparable {
         /// Its rows name files of the folder, and a header says which column has the prompts.
         case table
-        /// The same, but only its sentences suggest that they are prompts.
+        /// Its rows name files, but only the sentences in a column suggest that they are prompts.
         case guessedTable
         /// Its rows name files, and have no prompts.
         case labels
@@ -17,10 +17,10 @@ struct PromptCandidate {
 
     let kind: Kind
     let files: [String]
-    /// What `--prompts` would take.
+    /// The value of `--prompts` that would name these files.
     let argument: String
 
-    /// So many files show what a set of like files holds.
+    /// The number of files that are inspected in a set of similar files.
     private static let inspectedFiles = 3
 
     /// - Parameter files: texts and tables in the tree.
@@ -69,7 +69,7 @@ struct PromptCandidate {
         return !zip(folders, folders.dropFirst()).contains { outer, inner in inner.hasPrefix(outer) }
     }
 
-    /// Fits at least these files, if they lie equally deep.
+    /// Returns a wildcard that matches at least these files, or their common folder if they are at different depths.
     private static func wildcard(for files: [String]) -> String {
         guard files.count > 1 else { return files[0] }
         let paths = files.map { $0.split(separator: "/", omittingEmptySubsequences: false).map(String.init) }
@@ -103,10 +103,10 @@ extension PromptCandidate {
     private struct Table {
         var file: String
         var kind: Kind
-        /// Those of the names and of the prompts. Like tables have the same.
+        /// The headers of the key column and the prompt column. Similar tables have the same ones.
         var headers: [String] = []
 
-        /// nil unless a column names files of the index.
+        /// Returns nil unless a column names files of the index.
         init?(_ file: String, naming index: FileIndex, _ options: InputOptions) {
             self.file = file
             guard var rows = try? TableRows(file: file, namesPaths: false) else {
@@ -208,7 +208,8 @@ extension PromptCandidate {
         return promptCounts.contains { $0 > 1 } || promptCounts.count { $0 == 1 } > 1
     }
 
-    /// Only a column counts, because configurations have a `description` at any depth.
+    /// Counts the rows of a table with a description column. Only a column counts, because configurations have a `description`
+    /// at any depth.
     private static func describedRows(in file: String) -> Int {
         guard var rows = try? TableRows(file: file, namesPaths: false) else { return 0 }
         let hasDescriptions = rows.columns(InputOptions()).columns.contains(where: \.isDescription)
@@ -231,7 +232,7 @@ extension PromptCandidate {
             || !sentences.isEmpty && sentences.isSubset(of: prompts)
     }
 
-    /// The fields with sentences, if each of its files is the record of one sample.
+    /// The fields that hold sentences, if each of the candidate's files is the record of one sample.
     var fieldsWithSentences: [String] {
         guard files.count > 1, let record = Caption.record(in: files[0]) else { return [] }
         return record.fields.filter(\.value.isSentence).map(\.name).filter { !Self.isNamedLikeOtherText($0) }
@@ -252,7 +253,7 @@ extension ManifestValue {
         if case .text(let text) = self { ColumnTable.isSentence(text) } else { false }
     }
 
-    /// At any depth.
+    /// All texts in the value, at any depth.
     fileprivate var texts: [String] {
         switch self {
         case .text(let text): [text.trimmed]
@@ -278,7 +279,7 @@ extension ManifestValue {
 }
 
 extension String {
-    /// Without the letters and digits at its end.
+    /// The string without the letters and digits at its end.
     fileprivate var droppingLastWord: Substring {
         dropLast(reversed().prefix { $0.isLetter || $0.isNumber }.count)
     }

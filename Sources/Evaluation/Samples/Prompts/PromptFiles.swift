@@ -2,13 +2,13 @@ import Files
 import Hashing
 import Records
 
-/// The files that a source of prompts consists of. A folder and a wildcard mean the same: the parts of one table, or a caption for
-/// each name.
+/// The files that a path given for prompts stands for. A folder or a wildcard names either the parts of one table, or a caption
+/// file for each sample.
 struct PromptFiles {
     /// A single file counts as a table, whatever its form.
     private(set) var tables: [String] = []
     private(set) var captions: [String] = []
-    /// The captions are named by their paths below it.
+    /// The folder below which the captions' paths serve as their names.
     private var root = ""
 
     /// - Throws: `TestSetError` for a folder that cannot be listed, and for a wildcard that fits nothing.
@@ -49,7 +49,7 @@ struct PromptFiles {
         PathPattern.hasWildcards(path) && PathKind(at: path) == nil
     }
 
-    /// With its final slash.
+    /// Returns the deepest folder that contains all files, with its final slash.
     static func commonFolder(of files: [String]) -> String {
         var folders = files[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
         for file in files {
@@ -67,14 +67,14 @@ extension ManifestText {
     }
 }
 
-/// The prompt of one video in a file of its own.
+/// Reads the prompt of one video from a file of its own, such as `cat.txt` next to `cat.mp4`.
 enum Caption {
-    /// Of texts that are nothing but the prompt, and of records with more.
+    /// The extensions of plain captions, and of records that may have a prompt field.
     static let endings = ["txt", "caption", "json", "yaml", "yml"]
 
     static func isText(_ path: String) -> Bool { endings.contains(path.fileEnding) }
 
-    /// nil for a record without a prompt. Throws: `TestSetError` for a text that cannot be read.
+    /// Returns the prompt, or nil for a record without one. Throws: `TestSetError` for a text that cannot be read.
     static func prompt(in file: String, _ options: InputOptions) throws -> String? {
         guard ManifestText.extensions.contains(file.fileEnding) else {
             // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.

@@ -1,6 +1,7 @@
 import Foundation
 
-/// A line in a text file of prompts, without what inference scripts read from the same line.
+/// A line in a text file of prompts, split into the prompt, and the image and settings that inference scripts put on the same
+/// line.
 struct PromptLine {
     private(set) var prompt: String
     /// The input image, from `prompt@@image.png`, `prompt --i image.png` or `prompt{"reference_path": "image.png"}`.
@@ -35,7 +36,7 @@ struct PromptLine {
         prompt = prompt[..<start].trimmed
     }
 
-    /// `# made by …`, but not `#1 fox`.
+    /// Whether a line is a comment, as `# made by …` is and `#1 fox` is not.
     static func isComment(_ line: String) -> Bool {
         let text = line.drop(while: \.isWhitespace)
         return text.first == "#" && text.dropFirst().first?.isNumber != true

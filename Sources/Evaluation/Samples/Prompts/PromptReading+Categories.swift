@@ -2,8 +2,8 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Gives each sample the prompt of its own row, or else of its category: the one that it has, a folder around it, or one that its
-    /// name begins with. Its entries have the samples' ids. nil if no column names categories.
+    /// Gives each sample the prompt of its own row, or else of its category. That may be its assigned category, a folder around
+    /// it, or the beginning of its name. The entries are named by the samples' ids. Returns nil if no column names categories.
     init?(categoriesIn readings: [PromptReading], of samples: [Sample]) {
         let hasOwnKey = readings.count > 1 && readings.contains { [.videos, .images].contains($0.kind) }
         let candidates = hasOwnKey ? [] : readings.filter { $0.conflict == nil && $0.kind <= .unknown }
@@ -17,7 +17,7 @@ extension PromptReading {
         return nil
     }
 
-    /// nil unless some row names a category.
+    /// Returns an entry for each sample that has a row of its own or of its category, or nil unless some row names a category.
     private func entries(byCategoriesOf samples: [Sample]) -> [PromptTable.Entry]? {
         let keyed = entries.map { (CategoryFolders.key($0.name ?? ""), $0) }
         // Numbers, and the beginnings of names in a table of files, may be equal by chance.
@@ -47,14 +47,14 @@ extension PromptReading {
         [sample.id, sample.id.fileName, sample.file?.fileName].compactMap(\.self).map(CategoryFolders.key)
     }
 
-    /// The most specific first.
+    /// Returns the keys of a sample's category and folders, the most specific first.
     private static func folderKeys(of sample: Sample) -> [String] {
         let folders = sample.id.split(separator: "/").dropLast().reversed().map(String.init)
         let category = sample.category == Manifest.defaultCategory ? [] : [sample.category]
         return (category + folders).map(CategoryFolders.key)
     }
 
-    /// The longest first.
+    /// Returns the beginnings of a sample's name in whole words, the longest first.
     private static func beginnings(of sample: Sample) -> [String] {
         let words = CategoryFolders.key(sample.id.fileName).split(separator: "_")
         return words.indices.dropFirst().reversed().map { words[..<$0].joined(separator: "_") }

@@ -2,8 +2,8 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Reads tables as the test set of finished videos, which are named after its files or its samples, such as `film@100`.
-    /// Its entries have the videos' ids. nil if no column has such names.
+    /// Reads tables as the test set of finished videos, which are named after its files or its samples, such as `film@100`. The
+    /// entries are named by the videos' ids. Returns nil if no column has such names.
     ///
     /// - Throws: `TestSetError` for a fault in a row that a video has.
     init?(rowsOf files: [String], naming videos: [Sample], options: InputOptions) throws {
@@ -49,12 +49,13 @@ extension PromptReading {
             + "a video of the second is called “\(example.fileName) (2)”"
     }
 
-    /// Stands for the folder of the videos.
+    /// A made-up folder for the videos' names, because tables are matched with paths.
     private static let root = "/videos"
 
     private static func path(of name: String) -> String { "\(root)/\(name)" }
 
-    /// What a row may call a video. The whole name comes first, because the table knows better than a guess about seeds.
+    /// Returns the names that a row may use for a video. The whole name comes first, because the table is better evidence than
+    /// a guessed seed.
     private static func possibleNames(of video: Sample) -> [(name: String, suffix: String)] {
         let id = FileKind(path: video.id).isMedia ? video.id.withoutEnding : video.id
         let names = [id, SeededName.trailing(id)?.stem, FileName.withoutSeed(id)]

@@ -2,7 +2,7 @@ import Files
 
 /// One way to read a file of prompts: with one of its columns as the key, or without a key.
 struct PromptReading {
-    /// What the header and the cells of the key column suggest, from the strongest hint to the weakest.
+    /// The kind of key column that its header and cells suggest, from the strongest hint to the weakest.
     enum Kind: Comparable {
         case videos, ids, images
         /// An unusual header that suggests names, such as `videoid` or `clip`.
@@ -23,13 +23,13 @@ struct PromptReading {
     var promptColumn: String?
     var promptWarning: String?
     private(set) var entries: [PromptTable.Entry] = []
-    /// By entry, for the names that have two different prompts.
+    /// An error for each name that has two different prompts, by the index of its entry.
     private(set) var conflicts: [Int: TestSetError] = [:]
-    /// Entries by names as bytes: both Unicode forms of an accent may be there.
+    /// The index of each entry by the bytes of its name, since both Unicode forms of an accent may occur.
     private var positions: [[UInt8]: Int] = [:]
     /// Whether a name stands for several moments, of which only the first is an entry.
     private(set) var repeatsMoments = false
-    /// What was assumed.
+    /// A note for the user on what was assumed.
     var remark: String?
 
     var conflict: TestSetError? { conflicts.keys.min().flatMap { conflicts[$0] } }
@@ -49,7 +49,7 @@ struct PromptReading {
         entries = zip(names, prompts).map { .init(name: $0, prompt: $1) }
     }
 
-    /// A video with one of these in its name may belong to any of its rows.
+    /// The prompts that several samples share. A video with one of them in its name may belong to any of those rows.
     var promptsOfSeveralSamples: Set<String> {
         Set(entries.uniqued { [$0.prompt, $0.id, $0.image] }.twins(by: \.prompt).map { $0[0].prompt })
     }

@@ -1,9 +1,10 @@
 import Files
 import Records
 
-// What speaks against a way of matching prompts with files. The user's `--match` settles all of it.
+// Checks that throw a question if a match of prompts with files looks doubtful. They are all skipped if the user gives
+// `--match`.
 extension PromptSource {
-    /// Stops a guess that leaves lines of the list over.
+    /// Throws if a guessed match leaves lines of the list unused.
     ///
     /// - Parameter isTestSet: false for finished videos, some of which may simply be missing.
     func requireUseOfLines(
@@ -44,7 +45,7 @@ extension PromptSource {
     private static let remedyForLines =
         "write each line as “NAME: PROMPT”, where NAME is a file or a category"
 
-    /// Stops a list whose lines are of two kinds.
+    /// Throws if some lines of a list look like headings instead of prompts.
     func requireNoHeadings(in lines: [String]) throws {
         let filled = lines.filter { !$0.isEmpty }
         let followed = zip(lines, lines.dropFirst()).filter { !$1.isEmpty }
@@ -75,7 +76,7 @@ extension PromptSource {
         return isBetweenMarks || line.filter(\.isLetter).allSatisfy(\.isUppercase)
     }
 
-    /// Stops a folder of texts in which one has as many lines as there are samples that would share it.
+    /// Throws if a shared caption has as many lines as there are samples that share it, because it may be a list of prompts.
     func requireNoListAsCaption(of samples: [Sample]) throws {
         guard choice == nil, PathKind(at: file) == .folder else { return }
         let sharing = samples.filter(\.hasPrompt).twins(by: \.prompt).first { alike in
@@ -108,8 +109,8 @@ extension PromptAssignment {
         }
     }
 
-    /// A table may list more samples than the user has. But if files are left over as well, or the names of the pairs have
-    /// different words and none that tells them apart, it may be the table of another split.
+    /// Whether the table may belong to another split. Unused rows alone are normal. It is suspect if files are unmatched too,
+    /// or if paired names have different words and share none that is distinctive.
     fileprivate func mayBeOfOtherFiles(than samples: [Sample]) -> Bool {
         func words(_ name: String) -> Set<Substring> {
             Set(FileName(name).leaf.lowercased().split { !$0.isLetter })

@@ -1,10 +1,11 @@
 import Files
 import Foundation
 
-/// The one reader of prompts, for test sets and finished videos: a file, a folder or a wildcard, by name or with a prompt a line.
+/// Reads prompts from a file, a folder or a wildcard, and gives them to the samples of a test set or to finished videos.
 ///
-/// Line n of `prompts.txt` belongs to the file that line n of `videos.txt` or `images.txt` beside it names. Without such a
-/// list, lines that name no video are the names of the videos, or belong to numbered ones in their order.
+/// Prompts are matched by name if the file has names. Otherwise, line n of `prompts.txt` belongs to the file on line n of a
+/// `videos.txt` or `images.txt` next to it. Without such a list, lines are looked for in the videos' names, or given to
+/// numbered videos in order.
 struct PromptSource {
     let file: String
     let choice: SampleMatching.Choice?
@@ -16,7 +17,7 @@ struct PromptSource {
         self.options = options
     }
 
-    /// What the user gave as `--prompts`. Throws: `TestSetError.unreadable` if there is no such file.
+    /// Takes the value of `--prompts`. Throws: `TestSetError.unreadable` if there is no such file.
     init(named file: String, by choice: SampleMatching.Choice?, options: InputOptions) throws {
         guard
             PathKind(at: file) != nil || file == InputOptions.promptsInFileNames
@@ -42,14 +43,14 @@ struct PromptSource {
         return lists.map(file.resolving).first { PathKind(at: $0) != nil }
     }
 
-    /// What messages call the samples.
+    /// Returns the noun that messages use for the samples.
     private static func noun(for samples: [Sample]) -> String {
         samples.allSatisfy { $0.video == nil } ? "image" : "video"
     }
 
-    /// `307_a box slides` and `a_box_slides` both give “a box slides”.
+    /// Makes a prompt of a file name: `307_a box slides` and `a_box_slides` both give “a box slides”.
     ///
-    /// - Parameter field: what a pattern calls the sample. It is the prompt, unless it is only a number or an id beside it.
+    /// - Parameter field: the value of a pattern's `{sample}`. It is used instead if it has most of the name's letters.
     static func prompt(inNameOf sample: Sample, field: String = "") -> String {
         let whole = (sample.file ?? sample.id).fileName.withoutEnding
         let isField = 2 * field.count(where: \.isLetter) > whole.count(where: \.isLetter)
@@ -81,7 +82,7 @@ struct PromptSource {
         }
     }
 
-    /// The same for the samples of a test set, which tries the answers itself.
+    /// Gives the samples of a test set their prompts. The caller tries the answers to a question.
     ///
     /// - Parameter matched: is called with the position of each sample that has a row.
     func give(
@@ -221,7 +222,7 @@ struct PromptSource {
         }
     }
 
-    /// Finished videos get the rows that a test set would get, where matching the table's columns by similar names does less.
+    /// Matches rows by category, by similar names, or by exact names as for a test set, whichever covers more videos.
     private func assignRows(to videos: [Sample]) throws -> PromptAssignment {
         let readings = Result { try PromptTable(file: file, options: options).readings }
         let similar = Result { try best(of: readings.get(), for: videos, by: choice) }
@@ -283,7 +284,7 @@ struct PromptSource {
         }
     }
 
-    /// Several files may belong to each line, such as `cat_frame1` and `cat_frame9`. Empty unless their endings suggest that.
+    /// Suggests selecting files by a suffix, if several such as `cat_frame1` and `cat_frame9` may belong to each line.
     private static func answers(choosing count: Int, of samples: [Sample]) -> [InputQuestion.Answer] {
         let endings = samples.compactMap { $0.id.fileName.firstMatch(of: #/[_.-][^_.-]+$/#)?.output }
         guard count > 1, let ending = endings.grouped(by: \.self).first(where: { $0.count == count })?.first
@@ -314,7 +315,8 @@ struct PromptSource {
         return assignment
     }
 
-    /// Many loaders sort 10 before 2, and a job that is repeated gets a later number. Only the user knows whether that happened.
+    /// Warns of a gap in the numbers, or of an order that depends on how names are sorted. Many loaders sort 10 before 2, and a
+    /// repeated job gets a later number; only the user knows whether that happened.
     private static func remark(onOrderOf names: [String]) -> String? {
         let sorted = SampleMatching.order(of: names).map { names[$0] }
         let numbers = Set(names.compactMap { Int($0.filter(\.isNumber)) })
@@ -329,7 +331,7 @@ struct PromptSource {
             "\(first) comes before \(second); if your list has them the other way round, write a name in each line"
     }
 
-    /// What was recognised by its contents, or left out of the prompts.
+    /// Returns notes on columns that were recognised by their contents, and on text that was left out of the prompts.
     private func remarks(on reading: PromptReading) throws -> [String] {
         if let column = reading.column, reading.kind > .images {
             return [

@@ -1,7 +1,7 @@
 import Files
 import Foundation
 
-/// Prompts by the name of the video or image they belong to.
+/// A parsed file of prompts, keyed by the names of the videos or images that they belong to.
 package struct PromptTable: Sendable {
     struct Entry {
         var name: String?
@@ -29,7 +29,7 @@ package struct PromptTable: Sendable {
                 video.link(.image, to: path, origin)
             }
             guard let record else { return }
-            // The list may be anybody's, so a cell of another type is not meant for us.
+            // The list may come from another program, so a cell of another type is ignored.
             if video.reference == nil, let path = existing(try? record.text(ManifestColumns.reference)?.text),
                 FileKind(reading: path) != .image
             {
@@ -82,7 +82,7 @@ package struct PromptTable: Sendable {
         try requireEntries()
     }
 
-    /// Tables without prompts may lie among the others.
+    /// Joins several tables into one, skipping those without prompts.
     private static func joining(_ files: [String], _ options: InputOptions) throws -> PromptTable {
         var parts: [PromptTable] = []
         var lack: TestSetError?
@@ -144,7 +144,7 @@ package struct PromptTable: Sendable {
         }
     }
 
-    /// What stands between name and prompt: a tab, a bar, a comma or semicolon right behind the name of a file, or a colon.
+    /// Finds the separator between name and prompt: a tab, a bar, a comma or semicolon directly after a file name, or a colon.
     private static func separator(in line: String) -> Range<String.Index>? {
         let mark =
             line.firstIndex(of: "\t") ?? line.firstIndex(of: "|")

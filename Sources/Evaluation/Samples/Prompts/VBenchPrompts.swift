@@ -14,16 +14,16 @@ package struct VBenchPrompts: Sendable {
         var labels = SemanticLabels()
     }
 
-    /// What `--prompts` calls the official list.
+    /// The value of `--prompts` that selects the official list.
     package static let keyword = "vbench"
     /// The category of videos whose prompt is not in the list. No dimension is computed on them.
     fileprivate static let otherCategory = "not in VBench's list"
 
     private let file: String
-    /// By prompt. Letter case matters, and a prompt may have several entries.
+    /// The entries of each prompt. Letter case matters, and a prompt may have several entries.
     private var entries: [String: [Entry]] = [:]
 
-    /// nil for any other file.
+    /// Returns nil if the file is not such a list.
     init?(file: String) {
         guard file.fileEnding == "json", case .list(let values)? = try? ManifestDocument(file: file).root,
             !values.isEmpty
@@ -102,7 +102,8 @@ extension VBenchDimension {
 }
 
 extension ManifestRecord {
-    /// nil unless the row names one of VBench's dimensions. Beside `video_list`, they are only those of an earlier evaluation.
+    /// The row's dimensions, or nil unless one of them is VBench's. A row with `video_list` gives nil too, since its dimensions
+    /// are only those of an earlier evaluation.
     var dimensions: [String]? {
         let names = ((try? labels(ManifestColumns.dimensions)) ?? []).map(ManifestColumns.normalized)
         return VBenchDimension.names.isDisjoint(with: names) || field(["video_list"]) != nil ? nil : names
@@ -110,7 +111,9 @@ extension ManifestRecord {
 }
 
 extension VideoSet {
-    /// Metrics are restricted by category, so the samples of a category must have the same dimensions.
+    /// Splits categories until all samples of each have the same dimensions, because metrics are restricted by category.
+    ///
+    /// For example, `animals` becomes `animals (color)` and `animals (scene)` if its samples are for those two dimensions.
     mutating func divideByDimensions() {
         guard samples.contains(where: { $0.row.dimensions != nil }) else { return }
         for index in samples.indices where samples[index].row.dimensions == nil {
