@@ -1,4 +1,5 @@
-/// What diffusers and the configuration files of ConsistI2V call our settings, and what people call our commands. Only suggestions use these names.
+/// Translates other names for our settings and commands, such as those of diffusers and of ConsistI2V's configuration files.
+/// They are used only for "did you mean" suggestions.
 package enum ForeignNames {
     private static let names: KeyValuePairs<String, [String]> = [
         "text-guidance": [

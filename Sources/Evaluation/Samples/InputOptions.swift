@@ -3,7 +3,7 @@ import Foundation
 import Glibc
 import Media
 
-/// What the user says about their own files: which of them to use, and which columns of their tables to read.
+/// Options for reading the user's own files: which of them to use, and which columns of their tables to read.
 public struct InputOptions: Sendable, Hashable {
     /// Shell patterns. If there are any, only files that match one of them are used.
     public var include: [String] = []
@@ -21,7 +21,8 @@ public struct InputOptions: Sendable, Hashable {
     }
     /// The header or the number of each column whose role the user states.
     package var columns: [ColumnRole: String] = [:]
-    /// Which of their former ids the samples get, because stored videos have those seeds; nil for today's ids.
+    /// The older naming scheme to use for sample ids, because stored videos have seeds derived from those. It is nil for
+    /// current ids.
     package var naming: VideoRow.FormerNaming?
     /// A table that lies apart from a test set's files, and selects among them.
     package var table: String?
@@ -33,9 +34,10 @@ public struct InputOptions: Sendable, Hashable {
     var foundTables: [String] = []
     /// A file with the prompts of a test set's input images. It takes precedence over those found beside them.
     package var prompts: String?
-    /// What the user says about matching names with prompts; nil if nothing.
+    /// The value of `--match`, if given.
     package var match: SampleMatching.Choice?
-    /// What `--reference` names. These videos are no model, and they can show that numbered videos are samples, not seeds.
+    /// The values of `--reference`. These videos are not a model, and they can show that numbered videos are samples, not
+    /// seeds.
     package var references: [String] = []
     /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
     package var needsPrompts = false
@@ -43,13 +45,13 @@ public struct InputOptions: Sendable, Hashable {
     var takesWholeRows = false
     /// Whether first frames will be compared, so that images whose names fit no video are not an error yet.
     package var checksFrames = false
-    /// false once first frames have shown that numbers which look like seeds tell samples apart.
+    /// Whether numbers in names may be taken for seeds. It is false once first frames have shown that they tell samples apart.
     package var guessesSeeds = true
 
     /// Whether finished videos lie beside the test set. They get the patterns that match none of its files.
     package var sharesPatterns = false
 
-    /// What `--prompts` takes instead of a file if the names of the files are the prompts.
+    /// The value of `--prompts` that means that the file names are the prompts.
     package static let promptsInFileNames = "filenames"
 
     public init() {}
@@ -65,7 +67,7 @@ public struct InputOptions: Sendable, Hashable {
     /// Whether the user has given a pattern or a table. A manifest that cannot be used may then be another program's.
     var hasStatedLayout: Bool { hasPattern || hasPromptsOfVideos || prompts != nil }
 
-    /// For reading what lies around the videos that a pattern names.
+    /// The options for reading the files around the videos that a pattern names.
     var besidePattern: InputOptions {
         var options = self
         options.hasPattern = true
@@ -128,7 +130,7 @@ public struct InputOptions: Sendable, Hashable {
                 + "\(CountText.text(excluded.count, "file")), such as \(example); change the patterns")
     }
 
-    /// Only the patterns that match no file.
+    /// Returns options with only those patterns that match no file.
     ///
     /// - Parameter samples: all of them, selected or not.
     func patterns(absentFrom samples: [Sample]) -> InputOptions {
@@ -141,7 +143,7 @@ public struct InputOptions: Sendable, Hashable {
         return absent
     }
 
-    /// Notes about those patterns, which are probably misspelt.
+    /// Returns notes about the patterns that match no file, which are probably misspelt.
     package func unusedPatterns(among samples: [Sample]) -> [String] {
         let absent = patterns(absentFrom: samples)
         let exclusions = absent.exclude.filter { !Self.namesTexts($0) }

@@ -1,6 +1,6 @@
 import Records
 
-/// Something about the user's files that only the user can decide, with the options that would decide it.
+/// An ambiguity in the user's files that only the user can resolve, with the command-line options that would resolve it.
 ///
 /// The code that finds the problem proposes the answers. The code that began to read tries them, so only those that work are printed.
 package struct InputQuestion: Sendable, Equatable {
@@ -17,10 +17,10 @@ package struct InputQuestion: Sendable, Equatable {
     }
 
     package struct Answer: Sendable, Equatable {
-        /// When it is the right one, as it continues "if".
+        /// The condition under which this answer is right, worded to follow "if".
         var condition: String
         package var changes: [Change]
-        /// What the files give with it; nil until it has been tried.
+        /// A summary of the samples that the answer gives. It is nil until the answer has been tried.
         var outcome: String?
 
         package init(if condition: String, _ changes: [Change]) {
@@ -34,7 +34,7 @@ package struct InputQuestion: Sendable, Equatable {
 
     var problem: String
     package var answers: [Answer]
-    /// What to do if no option is right, such as editing a file.
+    /// Advice for the case that no option is right, such as editing a file.
     var remedy: String?
 
     package init(_ problem: String, answers: [Answer], otherwise remedy: String? = nil) {
@@ -88,8 +88,8 @@ package struct InputQuestion: Sendable, Equatable {
 }
 
 extension InputQuestion {
-    /// What some answers lead to. An answer that raises a further question is combined with each answer to that one, so that one
-    /// line of advice is enough.
+    /// The results of reading the files with each answer. An answer that raises a further question is combined with each answer
+    /// to that one, so that one line of advice is enough.
     struct Trials {
         struct Reading {
             var answer: Answer
@@ -135,7 +135,7 @@ extension InputQuestion {
 }
 
 extension InputQuestion.Answer {
-    /// nil if the other answer sets an option that this one has set.
+    /// Combines two answers. Returns nil if both set the same option.
     fileprivate func followed(by other: Self) -> Self? {
         let options = Set(changes.map(\.option))
         guard options.isDisjoint(with: other.changes.map(\.option)) else { return nil }
@@ -154,7 +154,7 @@ extension InputQuestion.Answer {
 }
 
 extension InputQuestion: CustomStringConvertible {
-    /// Answers that have been tried get a line each.
+    /// The problem and its answers. Answers that have been tried get a line each.
     package var description: String {
         let lastResort = remedy.map { answers.isEmpty ? $0 : "otherwise \($0)" }
         let ways = answers.map(\.text) + [lastResort].compactMap(\.self)
@@ -166,7 +166,7 @@ extension InputQuestion: CustomStringConvertible {
 }
 
 extension InputQuestion.Change {
-    /// Equal for changes of which a command can have only one.
+    /// A key that is equal for changes of which a command can have only one.
     fileprivate var option: String {
         switch self {
         case .testSet: "test set"
@@ -178,7 +178,7 @@ extension InputQuestion.Change {
         }
     }
 
-    /// As a shell reads them back; nil for the test set, which is no option.
+    /// The option as it is typed in a shell. It is nil for the test set, which is not an option.
     fileprivate var words: String? {
         switch self {
         case .testSet: nil
@@ -223,7 +223,7 @@ extension InputOptions {
 extension Sample {
     package var hasPrompt: Bool { prompt?.contains { !$0.isWhitespace } == true }
 
-    /// Equal for two readings of a sample that give a model the same.
+    /// The inputs and the category, for comparing two readings of a sample.
     var inputs: [String?] { [image, video, reference, prompt, category] }
 }
 

@@ -19,7 +19,7 @@ package enum NearestNames {
         }.filter { $0.distance <= limit }.sorted(by: <).prefix(3).map(\.name)
     }
 
-    /// Nobody reads a longer list of valid names in an error.
+    /// The largest number of valid names that an error lists.
     package static let longestList = 10
 
     /// A file or folder beside a missing one, whose name is one or two typing errors away.
@@ -32,7 +32,7 @@ package enum NearestNames {
         return nearest(to: name, in: alike).first.map { folder + $0 }
     }
 
-    /// `; did you mean runs/sweep?`, or nothing.
+    /// Returns a hint such as `; did you mean runs/sweep?`, or an empty string.
     package static func hint(forPath path: String) -> String {
         nearestPath(to: path).map { "; did you mean \($0)?" } ?? ""
     }

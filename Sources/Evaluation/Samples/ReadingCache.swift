@@ -1,7 +1,7 @@
-/// Keeps what has been read from disk while one test set is being understood.
+/// Caches folder listings, parsed tables and matches while one test set is read.
 ///
-/// Each candidate table and each advice is tried by reading the folder again, so a folder would otherwise be listed, and its
-/// tables parsed, dozens of times. Nothing is kept afterwards, because the files may change while a command runs.
+/// Each candidate table and each suggested option is tried by reading the folder again, so a folder would otherwise be listed,
+/// and its tables parsed, dozens of times. Nothing is kept afterwards, because the files may change while a command runs.
 final class ReadingCache: @unchecked Sendable {
     private struct Key<Input: Hashable>: Hashable {
         var input: Input
@@ -12,7 +12,7 @@ final class ReadingCache: @unchecked Sendable {
     private var results: [AnyHashable: Any] = [:]
     private var scannedFiles = 0
 
-    /// Scanning so many files takes a few seconds, also if nothing is read from disk.
+    /// Scanning this many files takes a few seconds, even if nothing is read from disk.
     private static let mostScannedFiles = 100_000
 
     @TaskLocal private static var current: ReadingCache?

@@ -2,7 +2,7 @@ import Foundation
 @_exported import Records
 import Tensor
 
-/// What is wrong with a test set: its test set, its tables, or the files that they name.
+/// An error in a test set: in its definition, its tables, or the files that they name.
 package enum TestSetError: Error, Sendable, Equatable {
     case unknownTestSet(id: String, known: [String])
     case needsData(testSet: String)
@@ -27,9 +27,9 @@ package enum TestSetError: Error, Sendable, Equatable {
     case nothingMatches(file: String, what: String, names: [String])
     /// Only the user can say how the files are meant.
     case question(InputQuestion)
-    /// Names that cannot be matched, in full.
+    /// Names cannot be matched. The value is the whole message.
     case unmatched(String)
-    /// Why samples of a data set cannot be used, one in each line.
+    /// Some samples of a dataset cannot be used. The list has a reason for each.
     case incomplete(testSet: String, data: String, samples: Int, [String])
     case otherTestSet(file: String, expected: String, found: String)
     case tooShort(file: String, expected: Int, found: Int)

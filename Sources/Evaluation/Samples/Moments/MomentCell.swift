@@ -7,10 +7,10 @@ struct MomentCell {
     /// Whether it is written as a time, which makes `value` seconds under any header.
     let isTime: Bool
 
-    /// Longer cells are texts, whose words need not be looked at.
+    /// The length in bytes above which a cell is taken for text and not parsed.
     private static let longestText = 40
 
-    /// nil for any other text.
+    /// Returns nil if the text is neither a number nor a time.
     init?(_ written: String) {
         guard written.utf8.count <= Self.longestText else { return nil }
         var text = written.trimmed.replacingASCII(",", with: ".")
@@ -24,7 +24,7 @@ struct MomentCell {
         guard abs(1000 * value) <= Double(Moment.largestValue) else { return nil }
     }
 
-    /// In the unit of a `Moment`; nil for a frame number that is not whole.
+    /// Returns the value in frames or milliseconds, as `Moment` stores it. For frames, it is nil for a time or a fraction.
     func number(in unit: MomentHeader.Unit) -> Int? {
         guard unit != .frames else { return isTime ? nil : Int(exactly: value) }
         return Int((unit == .seconds || isTime ? 1000 * value : value).rounded())
@@ -32,7 +32,7 @@ struct MomentCell {
 }
 
 extension ManifestValue {
-    /// The text of a cell that holds one value; nil if it is empty, also as pandas writes that.
+    /// The text of a cell that holds one value. It is nil if the cell is empty or has a placeholder such as `nan`.
     var singleText: String? {
         switch self {
         case .text(let text), .literal(let text):

@@ -1,7 +1,7 @@
 import Files
 import Records
 
-/// The columns of a table that give each row a start and an end.
+/// The columns of a table that give each row a moment: the start and end of a section of a longer video.
 struct MomentColumns {
     private struct Column {
         var header: String
@@ -20,15 +20,15 @@ struct MomentColumns {
         }
     }
 
-    /// A span, a start, an end, or the latter two.
+    /// The chosen columns: a span, a start, an end, or a start and an end.
     private let columns: [Column]
     private let units: [MomentHeader.Unit]
     private let blank: ListedMoment
 
-    /// So many rows show what a column holds.
+    /// The number of rows that are inspected to find out what a column holds.
     private static let inspectedRows = 50
 
-    /// nil for a table without such columns.
+    /// Returns nil for a table without such columns.
     ///
     /// - Parameter records: the rows with their own headers.
     /// - Throws: `TestSetError` if neither the role nor the header of a stated column gives its unit.
@@ -81,7 +81,7 @@ struct MomentColumns {
 
     var headers: [String] { columns.map(\.header) }
 
-    /// nil for a row whose cells are empty.
+    /// Returns a row's moment, or nil if its cells are empty.
     func moment(in record: ManifestRecord) -> ListedMoment? {
         var listed = blank
         listed.line = record.line
@@ -132,7 +132,7 @@ struct MomentColumns {
     }
 }
 
-// Which columns they are.
+// Finds the columns of starts and ends.
 extension MomentColumns {
     private static func column(statedAs role: ColumnRole, _ roles: ManifestRoles, _ rows: [ManifestRecord])
         -> Column?
@@ -145,7 +145,7 @@ extension MomentColumns {
         return column
     }
 
-    /// nil unless most cells are numbers under a fitting header, or rising pairs.
+    /// Returns nil unless most cells are numbers under a suitable header, or ascending pairs.
     private static func column(foundIn candidate: ColumnTable.Column, _ rows: [ManifestRecord]) -> Column? {
         let words = MomentHeader(candidate.header)
         var column = Column(header: candidate.header, words: words, part: words.part ?? .start)
@@ -157,7 +157,7 @@ extension MomentColumns {
         }
         let texts = cells.compactMap(\.singleText)
         let numbers = texts.count { MomentCell($0) != nil }
-        // `frames` alone counts them.
+        // A column that is just called `frames` holds frame counts.
         let isNamedLikeEdge = words.part != nil || words.unit == .seconds || words.isPosition
         if 2 * spans > cells.count, !words.isAboutSize {
             column.part = .span
@@ -189,7 +189,8 @@ extension MomentColumns {
         return []
     }
 
-    /// Each end follows its start, and a later start mostly has a later end. A column that counts rows has no starts.
+    /// Whether numbers behave like starts and ends: each end follows its start, and a later start mostly has a later end. A row
+    /// counter does not qualify.
     private static func areSpans(starts: [Double], ends: [Double]) -> Bool {
         let later = starts.indices.dropFirst().filter { starts[$0] > starts[$0 - 1] }
         let isCounter = later.allSatisfy { starts[$0] == starts[$0 - 1] + 1 }

@@ -7,7 +7,7 @@ enum MomentFit {
     case longer
     /// The file is as long as the moment, and could not contain it at that start.
     case cut
-    /// The file is shorter than the moment, so it is no longer video.
+    /// The file is shorter than the moment, so it cannot be the longer source video.
     case shorter
     /// The moment begins so early that the file fits both as a clip and as the longer video.
     case ambiguous
@@ -16,7 +16,7 @@ enum MomentFit {
     /// The moment is all of the file.
     case whole
 
-    /// nil for times in a video without a frame rate.
+    /// Returns nil for times in a video without a frame rate.
     init?(_ moment: Moment, in extent: VideoExtent) {
         guard let length = extent.length(in: moment.unit) else { return nil }
         let start = Double(moment.start)

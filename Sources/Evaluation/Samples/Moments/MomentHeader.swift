@@ -1,6 +1,7 @@
 import Records
 
-/// What the header of a column says about the moments in it.
+/// The meaning of a column header for moments. For example, `clip_start_ms` is a start, in milliseconds, with the subject
+/// `clip`.
 struct MomentHeader {
     enum Part: CaseIterable {
         case start, end
@@ -10,7 +11,7 @@ struct MomentHeader {
 
     enum Unit: Comparable { case seconds, milliseconds, frames }
 
-    /// nil unless it names a start or an end.
+    /// Whether the header names a start or an end. It is nil if it names neither.
     private(set) var part: Part?
     private(set) var unit: Unit?
     /// Its other words. `clip_start` belongs to `clip_end`, and not to `audio_end`.
@@ -67,7 +68,8 @@ struct MomentHeader {
         takeVaguePart(of: header, words)
     }
 
-    /// Only beside words about the clip: `from_frame` may be a start, but `distance_from_camera` is none.
+    /// Accepts a vague word such as `from` only next to words about the clip: `from_frame` may be a start, but
+    /// `distance_from_camera` is not.
     private mutating func takeVaguePart(of header: String, _ words: [String]) {
         // In `time_in_seconds`, it is only a preposition.
         let hasPreposition = words.dropFirst().dropLast().contains("in")
@@ -95,7 +97,7 @@ struct MomentHeader {
 
     var isAboutSize: Bool { subject.contains(where: Self.sizeWords.contains) }
 
-    /// `start_time`, `startTime` and `starttime` have the same words.
+    /// Splits a header into words, so that `start_time`, `startTime` and `starttime` give the same.
     private static func words(of header: String) -> [String] {
         var spaced = ""
         for character in header {
@@ -124,7 +126,7 @@ extension ColumnRole {
         }
     }
 
-    /// nil leaves the unit to the header.
+    /// The unit that the role implies, or nil if the header decides.
     var momentUnit: MomentHeader.Unit? {
         switch self {
         case .startTime, .endTime, .timeSpan: .seconds

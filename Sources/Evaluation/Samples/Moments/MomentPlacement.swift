@@ -2,21 +2,24 @@ import Files
 import Media
 import Records
 
-/// Decides which rows of a table are moments of their files, and which files are cut already.
+/// Decides whether a row's start and end select a section of a longer video, or describe a file that is already cut to them.
+///
+/// It compares them with the file's length. For example, 60 s to 64 s selects a section of a ten-minute video, but not of a
+/// four-second clip.
 package struct MomentPlacement {
     private struct Row {
         var sample: Int
         var field: WritableKeyPath<Sample, String?>
         var file: String
         var listed: ListedMoment
-        /// The listed readings; in frames if only the row has a frame rate.
+        /// The row's moment in each possible unit. It is converted to frames if the row has a frame rate and the file has none.
         var readings: [Moment]
-        /// nil if the file cannot be read.
+        /// The length of the file, or nil if it was not needed or cannot be read.
         var extent: VideoExtent?
         /// Whether other rows give the file other moments, which shows that it is cut to none of them.
         var sharesFile = false
 
-        /// By reading; nil where the file does not tell.
+        /// How each reading fits the file, or nil where the file's length in that unit is unknown.
         var fits: [MomentFit?] {
             readings.map { moment in
                 guard let extent, let fit = MomentFit(moment, in: extent) else { return nil }
@@ -30,14 +33,14 @@ package struct MomentPlacement {
         /// Whether the file contains the row's moment in some unit, and is cut to it in none.
         var mayBeMoment: Bool { fits.contains(.longer) && !fits.contains(.cut) }
 
-        /// Its input image is then the same, whatever the columns mean.
+        /// Whether the moment starts at 0, so that the input image is the same whatever the columns mean.
         var startsAtZero: Bool { !readings.isEmpty && readings.allSatisfy { $0.start == 0 } }
     }
 
     private enum Decision { case apply, leave, doubt }
 
     package private(set) var notes: [Note] = []
-    /// About the rows that will fail.
+    /// Warnings about the rows that will fail.
     package private(set) var warnings: [Note] = []
     package private(set) var hasMoments = false
 
@@ -45,7 +48,7 @@ package struct MomentPlacement {
     ///
     /// Cost: reads each file once that a row with a start names, without decoding it.
     ///
-    /// - Parameter fields: those of the samples' files that are real videos.
+    /// - Parameter fields: the properties of a sample that hold reference videos.
     /// - Throws: `TestSetError` for columns that may be moments, and for a cell of a stated column that cannot be used.
     package init(in samples: inout [Sample], fields: [WritableKeyPath<Sample, String?>]) throws {
         for table in Self.rows(of: samples, fields).grouped(by: \.listed.table) {
@@ -104,7 +107,7 @@ package struct MomentPlacement {
         }
     }
 
-    /// What the clear rows of a table say about its unclear ones.
+    /// Counts how the rows of a table fit their files, so that the clear rows can decide the unclear ones.
     private struct Evidence {
         private let longer: Int
         private let cut: Int
@@ -171,7 +174,8 @@ package struct MomentPlacement {
                     + "and will fail, such as line \(example.listed.line) (\(example.file.fileName))"))
     }
 
-    /// Otherwise these rows would get the beginning of their videos, and their prompts would describe other scenes.
+    /// Throws a question about doubtful rows. Otherwise they would get the beginning of their videos, and their prompts would
+    /// describe other scenes.
     private static func requireAnswer(about doubtful: [Row]) throws {
         guard let example = doubtful.first else { return }
         let listed = example.listed
@@ -208,7 +212,7 @@ extension Moment {
     }
 }
 
-/// Moments of one video are related samples.
+/// Groups the moments of one source video, because they are related samples.
 package enum SourceVideoGroup {
     private static let prefix = "moments of "
 
@@ -228,7 +232,7 @@ package enum SourceVideoGroup {
         }
     }
 
-    /// The same by the samples' real videos.
+    /// Groups the samples whose reference videos are moments of the same file.
     static func join(_ samples: inout [Sample]) {
         let longer = Set(samples.filter { $0.moment != nil }.compactMap(\.realVideo?.wholeVideo))
         guard !longer.isEmpty else { return }
@@ -239,7 +243,7 @@ package enum SourceVideoGroup {
 }
 
 extension Sample {
-    /// Of a test set's sample.
+    /// The reference video of a test set's sample.
     fileprivate var realVideo: MediaPath? { (reference ?? video).map(MediaPath.init) }
 
     /// The moment that a test set's sample is, in the unit of its row; nil if it has whole videos.

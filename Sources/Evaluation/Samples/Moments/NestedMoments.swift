@@ -26,7 +26,7 @@ extension ManifestRecord {
 }
 
 extension ManifestValue {
-    /// Empty unless this is a list of records with starts.
+    /// The records of a list of moments. It is empty for any other value.
     fileprivate var nestedMoments: [ManifestRecord] {
         guard case .list(let values) = self, case .record(let first)? = values.first, first.hasMoment else {
             return []

@@ -1,6 +1,7 @@
-// Paths that fit a pattern in several ways.
+// Resolves paths that fit a pattern in several ways.
 extension FieldPattern {
-    /// `wo_cfg_red_boat` fits `{model}_{sample}` in three ways. The right one has values that many other paths allow, too.
+    /// Chooses one reading for each path: the one whose field values the most other paths allow too. For example,
+    /// `wo_cfg_red_boat` fits `{model}_{sample}` in three ways.
     ///
     /// - Parameter candidates: each with at least one reading.
     func choose(among candidates: [(path: String, readings: [Reading])], _ counts: inout FileCounts)

@@ -14,7 +14,7 @@ package struct FieldPattern: Sendable {
     /// One way in which a path fits.
     struct Reading {
         var values: [String: String] = [:]
-        /// What the wildcards stand for.
+        /// The text that each wildcard matched.
         var wildcards: [String] = []
 
         var wildcardLength: Int { wildcards.reduce(0) { $0 + $1.utf8.count } }
@@ -36,13 +36,13 @@ package struct FieldPattern: Sendable {
     let text: String
     /// The folder above the first field or wildcard.
     package let root: String
-    /// Of the part below the root.
+    /// The tokens of the part below the root.
     private var tokens: [Token] = []
 
     private static let slash = UInt8(ascii: "/")
     private static var fieldSyntax: Regex<(Substring, Substring)> { #/\{([\p{L}_][\p{L}\p{N}_. -]*)\}/# }
 
-    /// nil for a path without a field, and for one that exists as it is written.
+    /// Returns nil for a path without a field, and for one that exists as it is written.
     package init?(_ text: String) {
         guard text.contains("{"), text.contains(Self.fieldSyntax), PathKind(at: text) == nil else {
             return nil
@@ -50,7 +50,7 @@ package struct FieldPattern: Sendable {
         self.init(parsing: text)
     }
 
-    /// For the files of a test set, where `*` alone makes a pattern, too.
+    /// Parses a pattern for the files of a test set, where `*` alone makes a pattern too.
     package init?(testSet text: String) {
         guard text.contains("*") && PathKind(at: text) == nil || FieldPattern(text) != nil else { return nil }
         self.init(parsing: text)
@@ -86,7 +86,7 @@ package struct FieldPattern: Sendable {
         }
     }
 
-    /// Each once, in the order of the path.
+    /// The names of the fields, each once, in the order of the path.
     var fields: [String] {
         tokens.compactMap { token in
             if case .field(let name) = token { name } else { nil }
@@ -106,7 +106,7 @@ package struct FieldPattern: Sendable {
         fields.filter { ![Self.model, Self.sample, Self.seed, Self.category].contains($0) }
     }
 
-    /// The same as a shell pattern.
+    /// The pattern as a shell wildcard, with `*` for each field.
     var glob: String { text.replacing(Self.fieldSyntax, with: "*") }
 
     /// Whether the pattern leaves out the ending of its files.
@@ -170,7 +170,7 @@ package struct FieldPattern: Sendable {
         return found
     }
 
-    /// Each further reading of a long name adds little, and their number can grow fast.
+    /// A limit on the readings of one path. Each further one adds little, and their number can grow fast.
     private static let mostReadings = 64
 
     private func match(

@@ -3,7 +3,7 @@ import Foundation
 import Hashing
 import Yams
 
-/// What was set on the command line of one job of a Hydra multirun.
+/// The settings that were overridden on the command line of one job of a Hydra multirun.
 struct HydraOverrides {
     private var keys: [String] = []
     private var values: [String: String] = [:]
@@ -11,7 +11,7 @@ struct HydraOverrides {
     private static let fileName = ".hydra/overrides.yaml"
     private static let seedKeys = ["seed", "random_seed", "global_seed", "manual_seed"]
 
-    /// The file of the job that wrote a folder, which may lie a little below the job's own.
+    /// Finds the overrides file of the job that wrote a folder. The folder may be up to two levels below the job's own.
     static func file(of folder: String) -> String? {
         let start = folder.standardizedPath
         let folders = [start, start.parentFolder, start.parentFolder.parentFolder]
@@ -36,13 +36,13 @@ struct HydraOverrides {
         }
     }
 
-    /// What one job contributes to a sweep.
+    /// The settings and the seed of one job.
     struct Job {
         var settings: [VariantSetting]
         var seed: Int?
     }
 
-    /// The jobs with the same keys each. A key that a job does not set has the value `default`.
+    /// Returns all jobs with the same keys. A key that a job does not set has the value `default`.
     static func jobs(_ all: [HydraOverrides]) -> [Job] {
         let keys = all.flatMap(\.keys).uniqued().filter { !namesOutput($0) }
         func values(of key: String) -> [String?] { all.map { $0.values[key] } }
@@ -64,7 +64,7 @@ struct HydraOverrides {
 
     private static func lastPart(of key: String) -> String { key.components(separatedBy: ".").last ?? key }
 
-    /// Where a job writes differs from job to job, but is no factor.
+    /// Whether a key names a job's output, which differs from job to job but is not a factor.
     private static func namesOutput(_ key: String) -> Bool {
         key.wholeMatch(
             of: #/(?:.*\.)?(?:out|output|save|log|run|exp|job|results?)[_.]?(?:dir|path|name|folder)/#) != nil

@@ -5,16 +5,16 @@ import Media
 /// The videos, or the folders of videos, that fit a pattern.
 struct PatternMatches {
     struct Match {
-        /// Below the pattern's root.
+        /// The path below the pattern's root.
         var path: String
         var reading: FieldPattern.Reading
-        /// With its prompt and input image; nil for a folder of videos.
+        /// The video with its prompt and input image, or nil for a folder of videos.
         var video: Sample?
     }
 
-    /// In natural order of their paths.
+    /// The matches, in natural order of their paths.
     private(set) var matches: [Match] = []
-    /// Of all files below the root, except those in matching folders, which are counted when they are read.
+    /// The counts of all files below the root, except those in matching folders, which are counted when they are read.
     private(set) var counts = FileCounts(noun: "video")
     let pattern: FieldPattern
     private let tree: FileTree
@@ -68,7 +68,7 @@ struct PatternMatches {
         return candidates.map { root + $0.path }
     }
 
-    /// With its final slash.
+    /// The absolute path of the root, with its final slash.
     var fullRoot: String { tree.root.standardizedPath == "/" ? "/" : tree.root.standardizedPath + "/" }
 
     /// Leaves files or folders, by their full paths, to another pattern.
@@ -100,7 +100,8 @@ struct PatternMatches {
 
     func path(of match: Match) -> String { tree.absolute(match.path) }
 
-    /// The user says which files are meant, so none is left out for a name such as `depth` or `gt`.
+    /// Lists all videos below the root. The pattern says which are meant, so none is skipped for a name such as `depth` or
+    /// `gt`.
     private func allVideos(takingFramesOf stated: FieldPattern?) -> [FolderContents.Item] {
         let findsFrames = !FileKind(path: pattern.text).isMedia
         let usual = FolderContents(tree.folders, of: tree, findsFrames: findsFrames, pattern: stated).videos
@@ -112,7 +113,7 @@ struct PatternMatches {
             .sorted { NaturalOrder.precedes($0.path, $1.path) }
     }
 
-    /// Where earlier reports keep their copies of videos. Only a pattern that names `assets` means those.
+    /// The folders in which earlier reports keep copies of videos. They are skipped unless the pattern names `assets`.
     private var foldersOfReports: [String] {
         guard !pattern.text.split(separator: "/").contains("assets") else { return [] }
         let reports = tree.folders.filter {
@@ -198,9 +199,9 @@ struct PatternMatches {
 extension FolderScan {
     fileprivate var promptCount: Int { samples.count { $0.prompt != nil } }
 
-    /// Only these videos of a tree, and all of them.
+    /// Scans for the prompts and images of the given videos, none of which is skipped.
     ///
-    /// - Parameter names: by path, what lists of prompts call a video instead of its file's name.
+    /// - Parameter names: the name that lists of prompts use for each video instead of its file name, by path.
     fileprivate init(
         describing videos: [FolderContents.Item], in tree: FileTree, named names: [String: String],
         options: InputOptions

@@ -1,23 +1,25 @@
 import Files
 import Foundation
 
-/// What the paths of finished videos say about the variant that made them.
+/// The model and the settings of a variant, as read from the paths of its finished videos.
 package struct VariantLabel: Sendable {
     /// The name without the levels of its factors; nil if it has none.
     package var model: String?
     package var settings: [VariantSetting] = []
 }
 
-/// Divides what the user names into variants: by the fields of patterns, by Hydra's overrides, or a variant for each folder.
+/// Divides the video arguments of a command into variants: by the fields of patterns, by Hydra's overrides, or one for each
+/// folder.
 struct VariantFolders {
     /// A folder, a shell pattern or a single video, with some of a variant's videos.
     struct Part {
         var path: String
-        /// `seed` and `category` take effect here. The others can be used in the paths of prompts and images.
+        /// The values of the pattern's fields. `seed` and `category` take effect here; the others can be used in the paths of
+        /// prompts and images.
         var fields: [String: String] = [:]
-        /// What tells it from the other parts with the same fields.
+        /// The text that the wildcards matched, which tells it from other parts with the same fields.
         var wildcards: [String] = []
-        /// nil unless it is a video that fits a pattern.
+        /// The video, if the part is a single one that fits a pattern.
         var video: Sample?
         /// The folder that the user named.
         var root = ""
@@ -31,12 +33,12 @@ struct VariantFolders {
         var parts: [Part]
         /// The path or pattern that the user wrote.
         var source = ""
-        /// What the path calls the model; nil if the user has named it.
+        /// The model's name as found in the path, or nil if the user has named it.
         var foundName: String?
     }
 
     private(set) var variants: [VariantFolder] = []
-    /// Of the files that patterns have looked through, with notes on what was guessed.
+    /// The counts of the files that patterns have searched, with notes on what was guessed.
     private(set) var counts = FileCounts(noun: "video")
     /// Whether the user has given a name or a pattern.
     private(set) var isStated = false
@@ -105,7 +107,7 @@ struct VariantFolders {
         return !isManifest
     }
 
-    /// `cfg 7.5, steps 25`, or `ours (cfg 7.5)`.
+    /// Returns a variant's name, such as `cfg 7.5, steps 25` or `ours (cfg 7.5)`.
     static func name(of model: String?, _ levels: [VariantSetting]) -> String {
         let text = levels.map { "\($0.name) \($0.value)" }.joined(separator: ", ")
         guard let model else { return text.isEmpty ? Variant.unnamed : text }
@@ -116,7 +118,7 @@ struct VariantFolders {
 // MARK: - Patterns
 
 extension VariantFolders {
-    /// What each pattern among the arguments stands for. A file that fits several belongs to the most specific one.
+    /// Returns the matches of each pattern among the arguments. A file that fits several belongs to the most specific one.
     ///
     /// - Throws: `TestSetError` if two are equally specific, or one is left without a video.
     private static func matches(
@@ -224,7 +226,7 @@ extension VariantFolders {
     /// A folder of such a name is often given on purpose, to see how real videos or an earlier version score.
     private static let realNames: Set<String> = ["real", "reference", "references"]
 
-    /// `groundtruth` for `Ground_Truth_videos`.
+    /// Normalises a name for comparison: `Ground_Truth_videos` becomes `groundtruth`.
     private static func letters(of name: String) -> String {
         let words = name.lowercased().split { !$0.isLetter && !$0.isNumber }
         return words.filter { !["video", "videos", "clip", "clips"].contains($0) }.joined()
@@ -235,7 +237,8 @@ extension VariantFolders {
         return Set(paths.map(\.standardizedPath))
     }
 
-    /// Ground truth beside the models' videos would win their comparison. It is known by its name, or from `--reference`.
+    /// Removes variants that are ground truth, which would win the comparison. They are recognised by their names or by
+    /// `--reference`.
     private mutating func leaveOutGroundTruth(references given: Set<String>) {
         let hasOthers = variants.count > 2
         func isGiven(_ variant: VariantFolder) -> Bool {
@@ -291,7 +294,7 @@ extension VariantFolders {
 // MARK: - Guesses
 
 extension VariantFolders {
-    /// `full_seed1` without its seed.
+    /// A folder name split into stem and seed: `full` and `1` for `full_seed1`.
     private struct SeededFolder {
         var stem: String
         var seed: String
@@ -308,7 +311,7 @@ extension VariantFolders {
         }
     }
 
-    /// A shell pattern such as `full_*` may stand for the seeds of one variant.
+    /// Returns a part for each seed if a wildcard such as `full_*` matches seed folders, and otherwise a single part.
     private static func parts(of path: String) throws -> [Part] {
         let paths = try PathPattern.paths(path)
         let seeded = paths.compactMap { PathKind(at: $0) == .folder ? SeededFolder($0.fileName) : nil }
@@ -366,7 +369,7 @@ extension VariantFolders {
         }
     }
 
-    /// Empty unless several folders are jobs of a multirun, each with other overrides.
+    /// Returns the variants of a Hydra multirun, or none unless several folders are its jobs, each with different overrides.
     private mutating func hydraVariants(among paths: [String]) -> [VariantFolder] {
         let files = paths.map(HydraOverrides.file)
         let folders = zip(paths, files).filter { $1 != nil }.map(\.0)

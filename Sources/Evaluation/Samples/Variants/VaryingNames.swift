@@ -1,7 +1,9 @@
 import Files
 import Foundation
 
-/// Describes how the paths of one sample's videos differ, as a pattern to offer to the user. It decides nothing.
+/// Describes how the paths of one sample's videos differ, as a pattern to suggest to the user. It decides nothing.
+///
+/// For example, `cat_epoch1.mp4`, `cat_epoch2.mp4` and the same for `dog` suggest fields for the sample and the epoch.
 package struct VaryingNames {
     package private(set) var pattern = ""
     /// The fields of the parts that vary, such as `epoch` or `seed`, with their values.
@@ -16,10 +18,10 @@ package struct VaryingNames {
         package var values: [String]
     }
 
-    /// Stands for the digits of a time, which differ from file to file.
+    /// A placeholder for the digits of a time stamp, which differ from file to file.
     private static let time = "\0"
 
-    /// - Parameter rows: of one model.
+    /// - Parameter rows: the videos of one model.
     /// - Parameter samples: equal for the rows that are known to be of one sample.
     /// - Returns: nil unless one part of the paths tells the samples apart, and others the videos of each.
     package init?(_ rows: [VideoTable.Row], samples: [String]) {
@@ -117,7 +119,7 @@ package struct VaryingNames {
         }
     }
 
-    /// Numbers, times, the user's fields and the texts between them.
+    /// Splits a name into numbers, times, the user's fields and the texts between them.
     private static func parts(of name: String) -> [String] {
         var name = name
         if let stamp = TimeStamp.match(in: name)?.output, let first = stamp.firstIndex(where: \.isNumber),
@@ -161,7 +163,7 @@ package struct VaryingNames {
         "iter", "checkpoint", "ckpt", "lr", "rank", "tau",
     ])
 
-    /// A number is named after the word before it.
+    /// Names a field after the word before it, or else guesses `step`, `seed` or `variant` from its values.
     private func fieldName(for column: [String]) -> String {
         let reversed = pattern.reversed().drop { "-_= ".contains($0) }.prefix(while: \.isLetter)
         var name = String(reversed.reversed()).lowercased()

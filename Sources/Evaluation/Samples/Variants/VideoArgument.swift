@@ -1,7 +1,7 @@
 import Files
 import Foundation
 
-/// One word that names finished videos: `PATH` or `NAME=PATH`. The path may be a shell pattern or have fields.
+/// A command-line argument that names finished videos: `PATH` or `NAME=PATH`. The path may be a shell pattern or have fields.
 package struct VideoArgument {
     package private(set) var name: String?
     package private(set) var path: String
@@ -37,7 +37,7 @@ package struct VideoArgument {
         return ((try? PathPattern.paths(path)) ?? []).filter { PathKind(at: $0) == .folder }
     }
 
-    /// JSON and YAML files may also be imported models, or the settings of a script.
+    /// Whether a file is a manifest of videos. JSON and YAML files may also be imported models, or the settings of a script.
     package static func isManifest(_ path: String) -> Bool {
         guard PathKind(at: path) == .file, ManifestText.isTable(path) else { return false }
         guard ["json", "yaml", "yml"].contains(path.fileEnding) else { return true }

@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Media
 
-// The videos of a variant whose paths have fields.
+// Collects the videos of a variant whose paths have fields.
 extension VideoSet {
     /// Takes the videos of all parts. Their ids begin with the seed and the category, like paths in a folder of one model.
     mutating func add(_ parts: [VariantFolders.Part]) throws {
@@ -54,7 +54,7 @@ extension VideoSet {
         return scan.samples
     }
 
-    /// Reference videos that a pattern with fields names. Each model may have its own copy of a clip.
+    /// Adds the reference videos that a pattern with fields names. Each model may have its own copy of a clip.
     mutating func add(references pattern: FieldPattern) throws {
         let found = try VariantFolders(references: pattern)
         counts.add(found.counts)
@@ -81,11 +81,11 @@ extension VideoSet {
     }
 }
 
-// The paths of `--prompts` and `--images`, which may have fields and wildcards.
+// Resolves the paths of `--prompts` and `--images`, which may have fields and wildcards.
 extension VideoSet {
     /// Some videos, and the prompts or images that belong to them.
     struct InputSource {
-        /// With the values of its fields.
+        /// The path, with its fields filled in.
         var path: String
         /// The files or folders that it stands for.
         var found: [String]
@@ -117,7 +117,8 @@ extension VideoSet {
         return all.filter { !$0.found.isEmpty }
     }
 
-    /// Videos in plain folders have a sample and a category, too. `{sample}` is tried with and without the video's seed.
+    /// Fills in a pattern for one video. Videos in plain folders have a sample and a category too. `{sample}` is tried with and
+    /// without the video's seed.
     private func inputSource(ofVideo index: Int, in pattern: FieldPattern) throws -> InputSource {
         let video = samples[index]
         var values = fields(of: video)
