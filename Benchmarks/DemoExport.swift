@@ -176,7 +176,7 @@ package struct DemoExport: Sendable {
         return [.init("boxes", RawTensor(Tensor(shape, values)))]
     }
 
-    /// Arrays as they are, so that readers can map them into memory.
+    /// Writes arrays uncompressed, so that readers can map them into memory.
     private static func write(_ arrays: [NumpyArchiveEntry], to path: String, replaceable: Set<String>) throws
     {
         guard PathKind(at: path) != nil, !replaceable.contains(path) else {

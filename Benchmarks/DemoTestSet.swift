@@ -67,7 +67,7 @@ package struct DemoTestSet: TestSet {
         get throws { try TestSetHash.digest(definition: definition, samples: samples, inputs: []) }
     }
 
-    /// `hash`, by drawing every input image, which takes longer than a small run.
+    /// The value of `hash`, computed by drawing every input image. That takes longer than a small run.
     package var renderedHash: String {
         get throws {
             let inputs = try samples.map { SHA256.hex(of: try firstFrame(of: $0).pixels) }

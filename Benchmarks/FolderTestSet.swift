@@ -11,7 +11,7 @@ package struct FolderTestSet: TestSet {
     package let importedModels: [ImportedModel]
     fileprivate let videos: VideoSet?
     package let decoder: MediaDecoder
-    /// What the user must know before videos are generated, such as empty prompts.
+    /// Warnings to show before videos are generated, such as about empty prompts.
     package private(set) var promptWarnings: [String] = []
     fileprivate var videoPatterns = InputOptions()
 
@@ -54,7 +54,7 @@ package struct FolderTestSet: TestSet {
         importedModels = videos.isPlain ? [] : videos.importedModels
     }
 
-    /// Names categories or models that were probably meant to be one.
+    /// Returns notes on categories or models whose names differ only in case or spacing, and were probably meant to be one.
     private static func notes(on kind: String, _ names: [String]) -> [String] {
         let alike = names.uniqued().twins {
             $0.lowercased().filter { !$0.isWhitespace && !"_-".contains($0) }
@@ -88,7 +88,7 @@ package struct FolderTestSet: TestSet {
 extension TestSetDefinition {
     /// Computes each of VBench's dimensions on its own prompts only. Other metrics are computed on all.
     ///
-    /// - Parameter dimensions: by category.
+    /// - Parameter dimensions: the dimensions of each category.
     fileprivate mutating func restrict(toVBench dimensions: [String: [String]]) {
         let isImageToVideo = dimensions.values.joined().contains(
             where: VBenchDimension.ofInputImages.contains)
@@ -106,7 +106,7 @@ extension TestSet {
     /// The finished videos that it was made of; nil for a test set of inputs.
     package var finished: VideoSet? { (self as? FolderTestSet)?.videos }
 
-    /// Those of the user's patterns that select among finished videos, and not among its samples.
+    /// Returns the `--include` and `--exclude` patterns that select among finished videos, not among the test set's samples.
     package func patternsForVideos(of options: InputOptions) -> InputOptions {
         (self as? FolderTestSet)?.videoPatterns ?? options
     }
@@ -119,7 +119,7 @@ extension TestSetRegistry {
     /// - Parameters:
     ///   - paths: as for `VideoSet`; folders also as `NAME=FOLDER`.
     ///   - categories: those that the user asks for.
-    ///   - choice: what the user says of all names.
+    ///   - choice: the value of `--match`.
     /// - Throws: `TestSetError`.
     package func importedModels(
         _ paths: [String], prompts: String? = nil, images: String? = nil, categories: [String] = [],

@@ -12,9 +12,9 @@ package struct ModelImport: Sendable {
         package var file: String
         package var match: VideoMatch
         package var unusable: [VideoMatch.Stray]
-        /// Videos that do not start from their input image. They are imported all the same.
+        /// Videos that do not start from their input image. They are imported anyway.
         package var wrongStarts: [InputImageCheck.Finding]
-        /// How to add the videos that only their first frames match.
+        /// Advice on adding the videos that match a sample only by their first frames.
         package var advice: String?
 
         /// Whether every sample has a video and every matched video is usable.
@@ -101,7 +101,7 @@ package struct ModelImport: Sendable {
         } catch {
             throw TestSetError.unwritable(file: folder, reason: error.systemReason)
         }
-        // Ids may hold slashes and more; a hash keeps apart what looks alike without them.
+        // Ids may contain slashes and other special characters. A hash tells apart ids that are equal without them.
         let plain = row.sample.id.map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" }
         let stem =
             folder.standardizedPath
@@ -159,7 +159,7 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     }
 
     package static let all = [consistI2V]
-    /// What `protocol` takes.
+    /// The valid values of `protocol`.
     package static let names = [Variant.nativeProtocol] + all.map(\.id)
 
     package static func named(_ id: String) throws -> ComparisonProtocol {

@@ -1,6 +1,6 @@
 import Media
 
-/// The part of a real video's frames that a model was shown.
+/// The region of a reference video's frames that a model was shown, after its input image was cropped, stretched or padded.
 package struct ReferenceWindow: Sendable, Hashable, Codable {
     /// How a model brings its input image to the shape of its videos, the most common way first.
     package enum Fit: String, Sendable, Codable, CaseIterable {
@@ -75,17 +75,17 @@ extension ReferenceWindow.Fit {
     }
 }
 
-/// How well an image shows a window of a real frame.
+/// Measures how well an image matches a reference frame, and under which fits (crop, stretch or pad).
 package struct WindowMatch: Sendable, Codable {
     package enum Likeness: Int, Sendable, Codable, Comparable {
         case unrelated, loose, similar
-        /// Only resized or compressed, and with enough detail to be recognised.
+        /// The image was only resized or compressed, and has enough detail to be recognised.
         case same
 
         package static func < (one: Self, other: Self) -> Bool { one.rawValue < other.rawValue }
     }
 
-    /// Between the `ImagePattern`s of the image and of the nearest window.
+    /// The distance between the `ImagePattern`s of the image and of the nearest window.
     package let distance: Float
     /// The nearest windows, in the order of `allCases`.
     package let bestFits: [ReferenceWindow.Fit]
@@ -110,7 +110,7 @@ package struct WindowMatch: Sendable, Codable {
         isPlain = pattern.isPlain
     }
 
-    /// Several if the frames cannot tell them apart, and none if the image shows something else.
+    /// The fits that explain the image: several if the frames cannot tell them apart, and none if it shows something else.
     package var fits: [ReferenceWindow.Fit] { likeness >= .similar ? bestFits : [] }
 
     package var likeness: Likeness {

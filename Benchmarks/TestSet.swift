@@ -20,11 +20,11 @@ package struct TestSetProtocol: Sendable, Hashable, Codable {
     }
 }
 
-/// A category-organised test set.
+/// Samples in categories, with the protocol for generating and scoring their videos.
 package protocol TestSet: Sendable {
-    /// Id on the command line and in the store.
+    /// The id on the command line and in the database.
     var id: String { get }
-    /// Raised when samples or protocol change.
+    /// The version, which is raised when the samples or the protocol change.
     var version: String { get }
     var title: String { get }
     var protocolSettings: TestSetProtocol { get }
@@ -44,8 +44,8 @@ package protocol TestSet: Sendable {
     func firstFrame(of sample: Sample) throws -> RGBImage
     /// The frame of a sample's real clip that its input image is, counted from 0.
     func start(inClipOf sample: Sample) throws -> Int
-    /// Words for all that decides, beside the video, which frame is cut out of it as a sample's input image. With them, the hash of
-    /// that image is remembered; with nil, the default, every run cuts it out again.
+    /// Returns a cache key for the rule that picks a sample's input image from its video. With a key, the image's hash is
+    /// cached. With nil, the default, every run extracts the image again.
     func inputRule(of sample: Sample) -> String?
     /// The real clip of a sample, if any. It is scored as the variant "real clips".
     func referenceFrames(of sample: Sample) throws -> [RGBImage]?
@@ -86,13 +86,14 @@ extension TestSet {
         return try input(of: sample, in: video)
     }
 
-    /// An image or a video of the sample's own begins with the clip.
+    /// Returns 0 for a sample with its own image or video, and otherwise the frame of its reference that the protocol selects.
     package func start(inClipOf sample: Sample) throws -> Int {
         guard sample.image == nil, sample.video == nil, let clip = sample.reference else { return 0 }
         return try input(of: sample, in: clip)
     }
 
-    /// All that decides an input image as a version of this program reads it; nil where no file does.
+    /// Returns the cache key of an input image: its video's hash, the frame rule and the program's version. It is nil without a
+    /// video or a rule.
     package func stamp(ofInput sample: Sample, by version: String) -> FileStamp? {
         guard let rule = inputRule(of: sample), let file = sample.video ?? sample.reference,
             let content = try? FileHash.of(file)
@@ -101,8 +102,8 @@ extension TestSet {
             path: "\(file)?pixels of \(sample.id)", text: "frame \(rule) of \(content) by \(version)")
     }
 
-    /// Which frame of a video is the input; it is decoded to its end where its length decides. In two passes, so that a long video is
-    /// never in memory as a whole.
+    /// Returns the number of the input frame. Unless that is the first, the video is decoded once just to count its frames, so
+    /// that a long video is never in memory as a whole.
     func input(of sample: Sample, in video: String) throws -> Int {
         guard definition.conditioningFrame != .first else { return 0 }
         return definition.conditioningFrame(of: sample.id, frames: try decoder.video(at: video).countFrames())
@@ -130,7 +131,7 @@ enum TestSetHash {
             (copy.promptIssue, copy.model) = (nil, nil)
             return copy
         }
-        // What reports say of a test set changes no number, nor do further metrics.
+        // Explanatory texts and the extra image metrics change no score, so they are not hashed.
         var essential = definition
         (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
         let content = Content(definition: essential, samples: portable, inputs: inputs)

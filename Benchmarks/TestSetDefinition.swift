@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Yams
 
-/// The content of a `suite.yaml`.
+/// The definition of a test set, as its `suite.yaml` gives it: the source of its samples, its protocol, metrics and defaults.
 package struct TestSetDefinition: Sendable, Hashable, Codable {
     /// Where samples come from.
     package enum Source: String, Sendable, Codable {
@@ -139,7 +139,7 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
     package var ablationNote: String?
     /// Metric ids, in table order.
     package var metrics: [String]
-    /// Further metrics, computed where samples have an input image. What is asked by default is no part of the test set's hash.
+    /// Further metrics, computed where samples have an input image. They are not part of the test set's hash.
     package var imageMetrics: [String]?
     package var sampler: Sampler
     package var weights: Weights
@@ -286,7 +286,7 @@ extension TestSetDefinition {
         }
     }
 
-    /// What `conditioningFrame(of:frames:)` depends on beside its arguments.
+    /// A cache key for the settings that `conditioningFrame(of:frames:)` depends on in addition to its arguments.
     var conditioningRule: String { "\(conditioningFrame) \(dataset?.seed ?? 0)" }
 
     func conditioningFrame(of id: String, frames: Int) -> Int {

@@ -4,9 +4,9 @@ import Media
 
 /// All test sets that the command line knows: the included ones and the user's own.
 public struct TestSetRegistry: Sendable {
-    /// By id.
+    /// The folder of each test set, by id.
     private var folders: [String: String] = [:]
-    /// The user's definitions. Those of the program are read when they are asked for: most commands need one.
+    /// The user's definitions. The bundled ones are read on demand, because most commands need only one.
     private var checked: [String: TestSetDefinition] = [:]
     let decoder: MediaDecoder
     /// How the user's own folders and manifests are read.
@@ -57,7 +57,7 @@ public struct TestSetRegistry: Sendable {
         }
     }
 
-    /// Returns the definition with this id. Throws: `TestSetError.unknownSuite`.
+    /// Returns the definition with this id. Throws: `TestSetError.unknownTestSet`.
     package func definition(_ id: String) throws -> TestSetDefinition { try checked[id] ?? read(id) }
 
     private func read(_ id: String) throws -> TestSetDefinition {
@@ -73,7 +73,7 @@ public struct TestSetRegistry: Sendable {
 
     /// Makes an id stand for an earlier version of its test set, whose definition is `suite-VERSION.yaml` in the test set's folder.
     ///
-    /// Throws: `TestSetError.unknownSuite` with the versions that there are.
+    /// Throws: `TestSetError.unknownTestSet` with the available versions.
     package mutating func select(version: String, of id: String) throws {
         let current = try read(id)
         let folder = folder(of: current)

@@ -14,9 +14,9 @@ package struct DatasetCheck: Sendable {
         package var entries: Int
         package var opened: Int
         package var samples: Int
-        /// By kind in the order of `Kind`, then by path; counts in the test set's order of categories.
+        /// The findings, sorted by kind and then by path. Wrong counts are in the test set's order of categories.
         package var findings: [DatasetFinding]
-        /// What concerns the copy as a whole, such as a lowered frame rate. Warnings do not make it incomplete.
+        /// Warnings about the copy as a whole, such as a lowered frame rate. They do not make it incomplete.
         package var warnings: [String] = []
 
         private enum CodingKeys: String, CodingKey {
@@ -75,7 +75,7 @@ package struct DatasetCheck: Sendable {
                 definition: definition, data: data, testSetFolder: testSetFolder, annotations: annotations)
             (report.entries, report.samples) = (survey.entries.count, survey.samples.count)
             for entry in survey.entries where seen.insert(entry.file).inserted {
-                // Twins are listed once, by the inventory.
+                // Names that differ only in letter case are listed once, by the inventory.
                 if entry.match == .missing { report.findings.append(.init(.missing, entry.file)) }
                 if case .respelled(let path) = entry.match {
                     report.findings.append(.init(.respelled, path, "annotated as \(entry.file)"))
@@ -197,7 +197,7 @@ package struct DatasetFinding: Error, Sendable, Hashable, Codable {
 }
 
 extension DatasetSurvey {
-    /// What names and numbers alone show: files against annotations, annotations against the release.
+    /// The findings that need no decoding: files compared with the annotations, and annotations compared with the release.
     fileprivate var inventory: [DatasetFinding] {
         let (definition, dataset) = (files.definition, files.dataset)
         let named = Set(entries.compactMap(\.match.path))

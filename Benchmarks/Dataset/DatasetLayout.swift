@@ -3,14 +3,14 @@ import Foundation
 import Hashing
 import Media
 
-/// How a public data set lies on disk: reads its annotations and finds its files.
+/// The file layout of a public dataset. A layout reads the annotations and finds the files that they name.
 protocol DatasetLayout: Sendable {
-    /// What `dataset.layout` in a `suite.yaml` calls it.
+    /// The value of `dataset.layout` in a `suite.yaml` that selects this layout.
     static var id: String { get }
     /// The roles that the user may give to the columns of its table.
     var roles: Set<ColumnRole> { get }
 
-    /// Everything that the annotations name.
+    /// Returns an entry for each video or image that the annotations name.
     ///
     /// Throws: `TestSetError` naming file, line, and the nearest known names.
     func entries(in data: DatasetFiles) throws -> [DatasetEntry]
@@ -20,6 +20,7 @@ extension DatasetLayout {
     var roles: Set<ColumnRole> { [] }
 }
 
+/// The known dataset layouts.
 enum DatasetLayoutRegistry {
     static let all: [any DatasetLayout] = [
         UCF101Layout(),
@@ -29,8 +30,9 @@ enum DatasetLayoutRegistry {
     ]
 }
 
+/// One annotated video or image of a dataset, before samples are drawn.
 struct DatasetEntry: Sendable, Hashable {
-    /// Unique within the data set, the same on every machine.
+    /// An id that is unique within the dataset, and the same on every machine.
     var id: String
     var category: String
     var file: String
@@ -40,7 +42,7 @@ struct DatasetEntry: Sendable, Hashable {
     var objects: [String] = []
     var scene: String?
     var line: Int
-    /// On the first row of a table: which of its columns became what.
+    /// A note on the roles of the table's columns. Only the first row of a table has one.
     var noteOnColumns: String?
 
     var isImage: Bool { FileKind(path: file) == .image }
@@ -53,9 +55,9 @@ extension [DatasetEntry] {
     }
 }
 
-/// The files of a data set as they lie on disk, found under the names that annotations give them.
+/// The files in a dataset's folder, indexed so that they can be found by the names in the annotations.
 struct DatasetFiles: Sendable {
-    /// What stands on disk for a name.
+    /// The result of looking for a name on disk.
     enum Match: Sendable, Hashable {
         case exact(String)
         /// One file whose name differs in upper and lower case only.
@@ -201,7 +203,7 @@ struct DatasetFiles: Sendable {
         return found
     }
 
-    /// What the usual path of a video begins with, such as `UCF-101/`, for layouts that `find` their videos.
+    /// Returns the usual prefix of a video's path, such as `UCF-101/`, for layouts that `find` their videos.
     ///
     /// - Throws: `TestSetError` if there is neither such a folder nor any video.
     func videoPrefix() throws -> String {
@@ -293,9 +295,9 @@ struct DatasetFiles: Sendable {
     }
 }
 
-/// Rows of annotation files, whose authors write lists, or records under a name, in whatever columns.
+/// Reads the rows of annotation files, which may be lists, mappings or lists under a name.
 enum AnnotationRows {
-    /// A list that must stand under a name. Throws: `TestSetError` naming the file and what it holds.
+    /// Returns the list in the field `name`. Throws: `TestSetError` naming the file and what it holds.
     static func list(under name: String, of document: ManifestDocument) throws -> [ManifestRecord] {
         guard case .record(let root) = document.root else {
             throw TestSetError.syntax(

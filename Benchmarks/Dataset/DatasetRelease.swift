@@ -21,7 +21,7 @@ package struct DatasetRelease: Sendable, Decodable {
     /// Who made the dataset and who hosts the archives.
     package var source: String?
     package var terms: String?
-    /// What `suite fetch` downloads.
+    /// The archives that `suite fetch` downloads.
     package var archives: [Archive]?
     /// How to get a dataset that `suite fetch` cannot download.
     package var instructions: String?

@@ -8,10 +8,10 @@ package struct DatasetTestSet: TestSet {
     package let definition: TestSetDefinition
     package let samples: [Sample]
     let folder: String
-    /// What the frozen list says of each sample, by id; empty when drawn just now.
+    /// The entries of the frozen sample list, by id. It is empty if the samples were drawn from a folder.
     let frozen: [String: FrozenSamples.Entry]
     package var decoder = MediaDecoder()
-    /// Which columns of its tables became what.
+    /// Notes on the roles of the columns in its tables.
     package private(set) var notes: [String] = []
     private let release: DatasetRelease
     /// A warning if the samples are not those of the full test set.
@@ -72,7 +72,7 @@ package struct DatasetTestSet: TestSet {
         return [scopeWarning, reencoding].compactMap(\.self)
     }
 
-    /// What to know about any copy of the dataset.
+    /// A warning that applies to any copy of the dataset.
     package var caution: String? { release.caution }
 
     private func unusable(_ findings: [DatasetFinding]) -> TestSetError {
@@ -121,7 +121,7 @@ extension Sample {
     fileprivate var source: String { reference ?? image ?? "" }
 }
 
-/// What the annotations of a data set name, which of it a test set draws, and what is on disk for it.
+/// A dataset folder as read from disk: all annotated entries, the ones that the test set draws, and their files.
 package struct DatasetSurvey: Sendable {
     let files: DatasetFiles
     let entries: [DatasetEntry]
@@ -224,7 +224,7 @@ package struct SampleDraw: Sendable {
 
     func frameDraw(of id: String) -> UInt64 { SampleSeed.derive(planSeed: seed, sampleID: "frame/\(id)") }
 
-    /// How many entries every category gives.
+    /// Divides `total` samples among categories in proportion to their sizes, by largest remainder.
     ///
     /// - Precondition: `total` is at most the sum of `counts`.
     package static func shares(of total: Int, among counts: [Int]) -> [Int] {

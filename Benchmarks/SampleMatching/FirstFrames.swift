@@ -2,34 +2,35 @@ import Hashing
 import Media
 import Tensor
 
-/// Recognises the image that a video starts from. Each file is decoded at most once, and later commands find the answers in
-/// the store.
+/// Recognises the image that a video starts from. Each file is decoded at most once, and the answers are cached in the
+/// database.
 ///
-/// Models resize, crop and redraw their input, so a difference alone proves little. Only a much closer image contradicts a link.
+/// Models resize, crop and redraw their input, so a difference alone proves little. A video's assigned image is rejected only
+/// if another image, called a rival, is much closer.
 final class FirstFrames {
     /// An input image, or the first frame of a video.
     struct Source: Sendable {
         var path: String
-        /// Equal for equal pixels.
+        /// A key that is equal for sources with equal pixels.
         var content: String
         var read: @Sendable () throws -> RGBImage
         /// Keeps the part that the user has chosen to score.
         var crop: @Sendable (RGBImage) throws -> RGBImage = { $0 }
     }
 
-    /// What the first frame of a video shows.
+    /// The result of comparing a video's first frame with the candidate images.
     struct Start: Sendable, Codable {
-        /// From the image that it should start from; nil without one, or if a file cannot be read.
+        /// The distance from its assigned image. It is nil without one, or if a file cannot be read.
         var distance: Float?
         /// The positions of the images that it may start from, the nearest first.
         var fits: [Int] = []
-        /// The distance from the first of these, if that rules out its own.
+        /// The distance from the nearest image, if that rules out the assigned one.
         var rivalDistance: Float?
 
         private enum CodingKeys: String, CodingKey { case distance, fits, rivalDistance }
     }
 
-    /// Distances of `ImagePattern`s. Resizing and compression stay below this one.
+    /// The `ImagePattern` distance up to which two images are the same. Resizing and compression stay below it.
     static let sameImage: Float = 0.08
     /// A video may have been generated from an image up to this distance, a correlation of 0.9.
     static let similarImage: Float = 0.45
@@ -38,10 +39,11 @@ final class FirstFrames {
     static let margin: Float = 0.15
 
     private struct Picture: Sendable {
-        /// Cropped, and without bars.
+        /// The image after cropping, and without black bars.
         var image: GreyImage
         var pattern: ImagePattern
-        /// The whole frame, too: of two equal images, only one may be cropped, or have its dark sky taken for a bar.
+        /// The whole frame and its cropped forms. Of two equal images, only one may be cropped, or have its dark sky taken for
+        /// a bar.
         var views: [GreyImage]
 
         init(_ source: Source) throws {
@@ -69,7 +71,7 @@ final class FirstFrames {
         }
     }
 
-    /// By content. A file that cannot be read has no picture; it fails with its reason when it is scored.
+    /// The decoded images, by `Source.content`. An unreadable file has nil; it fails with its reason when it is scored.
     private var known: [String: Picture?] = [:]
 
     private func pictures(_ sources: [Source]) -> [Picture?] {
@@ -100,7 +102,8 @@ final class FirstFrames {
         }
     }
 
-    /// Each picture is compared with the first of a class, so that a slow pan does not chain different ones together.
+    /// Groups equal images. Each is compared with the first of a group, so that a slow pan does not chain different ones
+    /// together.
     private static func classes(of pictures: [Picture?]) -> [[Int]] {
         var classes: [[Int]] = []
         var brightness: [Float] = []
@@ -122,7 +125,7 @@ final class FirstFrames {
     ///
     /// Cost: reads the videos' own images. The others are read and searched only if a video differs from its own.
     ///
-    /// - Parameter claims: by video, the position of the image that it should start from.
+    /// - Parameter claims: the index of each video's assigned image.
     func starts(of videos: [Source], claims: [Int?], among images: [Source], margin: Float) throws -> [Start]
     {
         let details = claims.map { String($0 ?? -1) }.joined(separator: " ") + " \(margin)"
@@ -220,10 +223,11 @@ final class FirstFrames {
         }
     }
 
-    /// Keeps the answer small if thousands of samples share an image.
+    /// A limit on `Start.fits`, which keeps the answer small if thousands of samples share an image.
     private static let mostFits = 32
 
-    /// By frame, the distances of the images that resemble it. Frames of about one shape share the patterns of the images.
+    /// Returns the distances of the similar images for each chosen frame. Frames of about the same shape share one index of the
+    /// images.
     private static func neighbours(of chosen: [Int], _ frames: [Picture?], among inputs: [Picture?]) -> [Int:
         [Int: Float]]
     {

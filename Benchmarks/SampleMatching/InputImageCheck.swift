@@ -12,7 +12,7 @@ package struct InputImageCheck {
     package struct Finding: Sendable {
         package enum Start: Sendable, Hashable, Codable {
             case otherSample(String)
-            /// Frames of the source video, counted from 0.
+            /// The video starts from another frame of its source video. Frames are counted from 0.
             case otherFrame(Int, expected: Int)
             case unknownImage
             /// A file could not be read.
@@ -38,10 +38,10 @@ package struct InputImageCheck {
     }
 
     package private(set) var check: TableCheck
-    /// By model, in the order of its videos.
+    /// The findings for each model, in the order of its videos.
     package private(set) var findings: [String: [Finding]] = [:]
 
-    /// - Parameter rows: they need only the ids of their samples.
+    /// - Parameter rows: the videos. Of their samples, only the ids are needed.
     /// - Parameter isByOrder: whether the user has asked to match by position. If the frames show the test set's own order
     ///   instead of the sorted one, the table follows it.
     package init(
@@ -149,7 +149,8 @@ package struct InputImageCheck {
         return verdict
     }
 
-    /// nil if the video may well start from its own input image. Cost: decodes the source video of one that differs from it.
+    /// Returns what a video starts from, or nil if that may well be its own input image. Cost: decodes the source video if the
+    /// first frame differs from the input.
     private static func explain(
         _ start: FirstFrames.Start, of video: FirstFrames.Source, _ sample: Sample, in testSet: any TestSet,
         hasOffset: Bool
@@ -177,7 +178,7 @@ package struct InputImageCheck {
             ? .unknownImage : nil
     }
 
-    /// By frame; empty for a sample without a video of its own.
+    /// Returns the distance of `frame` from each frame of the sample's source video. It is empty for a sample without one.
     private static func distances(of frame: GreyImage, fromSourceOf sample: Sample, in testSet: any TestSet)
         throws -> [Float]
     {
@@ -194,7 +195,8 @@ package struct InputImageCheck {
         return distances
     }
 
-    /// A model that redraws its input has a weakness to measure, and its scores stay comparable.
+    /// Returns a note if a model's first frames do not resemble its inputs. That is a weakness to measure, and its scores stay
+    /// comparable.
     package func noteOnRedrawing(by model: String) -> String? {
         let redrawn = findings[model, default: []].filter { $0.start == .unknownImage }
         guard let first = redrawn.first else { return nil }
@@ -204,7 +206,7 @@ package struct InputImageCheck {
             + "does not resemble the input image; isim_first measures that"
     }
 
-    /// nil if no video of the model is known to be wrong.
+    /// Returns the model's videos that start from another sample or frame, or nil if there are none.
     package func wrongStarts(of model: String) -> WrongStarts? {
         let videos = check.table.rows.count { $0.model == model && $0.hasSample }
         let wrong = findings[model, default: []].filter {

@@ -9,7 +9,7 @@ package struct RepeatedClip {
 }
 
 extension TableCheck.Reader {
-    /// Without those that are in one group already.
+    /// Finds the repeated clips, except those whose two samples are already in one group.
     package func repeatedClips(among samples: [Sample]) throws -> [RepeatedClip] {
         let paired = Set(samples.filter(\.hasRealVideo).compactMap(\.image))
         let single = samples.filter { $0.hasRealVideo || $0.image.map(paired.contains) == false }
@@ -50,6 +50,6 @@ extension [RepeatedClip] {
 }
 
 extension Sample {
-    /// Of a test set's sample.
+    /// Whether a test set's sample has a reference video.
     package var hasRealVideo: Bool { video != nil || reference != nil }
 }

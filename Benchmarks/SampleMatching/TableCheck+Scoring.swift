@@ -1,7 +1,7 @@
 import Files
 import Media
 
-// Finished videos without a test set.
+// The checks for finished videos that are scored without a test set.
 extension TableCheck {
     /// Compares the videos with their input images, or else with each other, and then with their reference videos.
     ///
@@ -14,7 +14,7 @@ extension TableCheck {
         try compareWithReferences(references)
     }
 
-    /// Returns whether the images vouch for the pairs of models, too.
+    /// Compares the videos with their input images. Returns whether that also confirms how the models' videos are paired.
     private mutating func compareWithImages(_ inputs: [Sample]) throws -> Bool {
         var candidates: [Candidate] = []
         var positions: [String: [Int]] = [:]
@@ -75,7 +75,8 @@ extension TableCheck {
         return true
     }
 
-    /// A plain list does not say which image each line belongs to. Models with one sample for each image do.
+    /// Gives the images the prompts of the videos that start from them, since a plain list does not say which image each line
+    /// belongs to. Only models that cover all images count.
     ///
     /// - Returns: false if they disagree.
     private func takePrompts(into inputs: inout [Sample], by owners: [Int: Int]) -> Bool {
@@ -128,10 +129,12 @@ extension TableCheck {
         }
     }
 
-    /// If no other model starts like the first few, the videos have no input images in common.
+    /// The most series that serve as the leader in `compareModels`. If no other model starts like these, the videos share no
+    /// input images.
     private static let mostLeaders = 3
 
-    /// The videos of one model and seed stand for the input images. Videos that it does not explain get another round.
+    /// Compares the models with each other. The first frames of one model and seed, the leader, stand in for the input images.
+    /// Videos that it does not explain get another round with a new leader.
     private mutating func compareModels() throws {
         var open = table.series
         for _ in 0..<Self.mostLeaders where open.count > 1 {
@@ -173,7 +176,7 @@ extension TableCheck {
         }
     }
 
-    /// Among the series of the highest rank, one whose numbers most others agree with.
+    /// Chooses the leader: among the series of the highest rank, the one whose numbering most others agree with.
     ///
     /// - Parameter series: each with one row for each of its samples.
     private func leader(among series: [[Int]]) throws -> Int {
@@ -259,7 +262,7 @@ extension TableCheck {
         }?[0].model
     }
 
-    /// Whether the frames have only found inputs that the names did not, and leave all pairs as they are.
+    /// Whether the frames have only found inputs that the names did not, and have left all pairs as they are.
     package var onlyAddsInputs: Bool {
         func samples(in table: VideoTable) -> [[Int]] {
             table.rows.indices.grouped { table.rows[$0].sample.id }

@@ -35,13 +35,13 @@ package struct TableCheck {
         }
     }
 
-    /// A video that starts from something else than its row says.
+    /// A video whose first frame shows something other than its row says.
     package struct Fault {
         package var row: VideoTable.Row
         package var link: Link
         package var isGuess: Bool
         var found: String
-        /// nil if its name gave it no partner.
+        /// The file that it should start like, or nil if its name matched none.
         package var expected: String?
 
         var text: String { "\(row.video) starts like \(found)" + (expected.map { ", not like \($0)" } ?? "") }
@@ -62,15 +62,15 @@ package struct TableCheck {
     private var namedLikeInputs: Set<String> = []
     /// The contradicted guesses, and the videos that only their frames match.
     package var correctable: [Fault] { faults.filter { $0.isGuess || $0.expected == nil } }
-    /// By row: the first comparison that recognised its video, or else the first at all.
+    /// The first comparison that recognised each row's video, or else the first at all.
     var starts: [Int: FirstFrames.Start] = [:]
     /// The videos that start from their own input image or reference video.
     private var anchored: Set<String> = []
-    /// By row: the first video of its model that has the same first frame.
+    /// The first row of the same model that has the same first frame, for each row.
     var twins: [Int: Int] = [:]
     /// Whether the videos that were guessed to be seeds of one sample start like those of all other samples.
     package internal(set) var refutesSeeds = false
-    /// What the first frames were compared with, such as `the input images`.
+    /// A description of what the first frames were compared with, such as `the input images`.
     var evidence: String?
     var hasTestSet = false
     /// The files whose numbers the guessed prompts of a correction follow.
@@ -91,23 +91,25 @@ package struct TableCheck {
             || table.rows.allSatisfy { $0.statesSample || namedLikeInputs.contains($0.model) }
     }
 
-    /// - Parameter rows: of one model.
+    /// Returns the first frames of some rows, which must belong to one model.
     func videos(_ rows: [Int]) -> [FirstFrames.Source] {
         let crop = rows.first.flatMap { reader.crop(table.rows[$0].model) }
         return rows.map { reader.source(table.rows[$0].video, crop: crop) }
     }
 
-    /// What the frames of one model say.
+    /// The outcome of checking the first frames of one model.
     struct Verdict {
-        /// By row: the candidate that it belongs to.
+        /// The index of the candidate that each row belongs to.
         var owners: [Int: Int] = [:]
         /// The rows whose guesses are void. Those without an owner are undecided.
         var doubted: [Int] = []
         var isRecognised = false
     }
 
-    /// - Parameter rows: of one model.
-    /// - Parameter claims: by row, the candidate that its names say.
+    /// Compares first frames with candidates, and records the confirmed guesses and the faults.
+    ///
+    /// - Parameter rows: the rows of one model.
+    /// - Parameter claims: the candidate that each row was matched with by name.
     /// - Parameter review: may withdraw contradictions.
     mutating func compare(
         _ rows: [Int], _ link: Link, claims: [Int?], with candidates: [Candidate],
@@ -184,7 +186,7 @@ package struct TableCheck {
         corrected.rows[index].sample.row.origins[link] = .frames
     }
 
-    /// Begins the id of a video whose sample the frames do not show.
+    /// The prefix of the id of a video whose sample the frames do not show.
     package static let undecided = "undecided/"
 
     /// Gives a video another sample's row, except for the cells that were no guesses.
@@ -307,6 +309,6 @@ package struct TableCheck {
 /// The videos of a model that do not start from the input images of their samples.
 package struct WrongStarts: Sendable {
     package var samples: [String]
-    /// For the report of every run that uses these videos.
+    /// The warning for the report of every run that uses these videos.
     package var warning: String
 }

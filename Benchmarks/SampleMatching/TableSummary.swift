@@ -1,15 +1,15 @@
 import Files
 
-/// A few lines about how the videos were understood, the same in the dry run and the run.
+/// A few lines that tell the user how the videos were divided into models, samples and seeds. A dry run prints the same ones.
 package struct TableSummary {
-    /// Empty if equal names or a manifest have left nothing in doubt.
+    /// The lines. There are none if equal names or a manifest have left nothing in doubt.
     package private(set) var lines: [String] = []
-    /// The one of them that offers a pattern for a part of the names that varies unexplained.
+    /// The line that suggests a pattern, if a part of the names varies without explanation.
     package private(set) var names: String?
     private let check: TableCheck
     private var rows: [VideoTable.Row] { check.table.rows }
 
-    /// - Parameter matches: how names were matched.
+    /// - Parameter matches: the notes on how names were matched.
     /// - Parameter seedNote: the one of them that is about guessed seeds.
     /// - Parameter hasGrouped: whether equal first frames have joined samples.
     package init(_ check: TableCheck, matches: [String], seedNote: String? = nil, hasGrouped: Bool = false) {
@@ -73,10 +73,10 @@ package struct TableSummary {
         return parts.joined(separator: ", ")
     }
 
-    /// A few equal first frames are repeated jobs. Many are images with several prompts.
+    /// Whether equal first frames are so frequent that they are images with several prompts. A few are repeated jobs.
     static func areSharedImages(_ repeats: Int, of videos: Int) -> Bool { 4 * repeats > videos }
 
-    /// Among prompts that were given by position.
+    /// A warning if two videos with equal first frames were given different prompts by position.
     private var repeatedJob: String? {
         let repeats = check.twins.filter { row, first in
             rows[row].origin(.prompt) == .guessed && rows[row].sample.prompt != rows[first].sample.prompt

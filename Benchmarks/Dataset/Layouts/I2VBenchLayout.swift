@@ -98,7 +98,7 @@ struct I2VBenchLayout: DatasetLayout {
         }
     }
 
-    /// - Parameter category: of rows that name none.
+    /// - Parameter category: the category of rows that name none.
     private func entries(inTable file: String, of category: String? = nil, _ data: DatasetFiles) throws
         -> [DatasetEntry]
     {
@@ -114,7 +114,7 @@ struct I2VBenchLayout: DatasetLayout {
         return entries
     }
 
-    /// nil if every column is used.
+    /// Returns a note on the roles of the columns, or nil if every column is used.
     private static func note(onColumnsOf rows: [ManifestRecord], stated: [ColumnRole: String]) -> String? {
         let headers: KeyValuePairs<ColumnRole, [String]> = [
             .video: Columns.file, .prompt: Columns.caption, .category: Columns.category,
@@ -146,8 +146,8 @@ struct I2VBenchLayout: DatasetLayout {
             try written.map { try data.category($0.text, file: row.file, line: $0.line) }
             ?? data.knownCategory(in: name.parentFolder) ?? usual
 
-        // In its category's folder or beside the others, with the extension where none is written. A name that brings its
-        // folder is first looked for there.
+        // The video is looked for in its category's folder, then in the media folder, with the usual extensions if it has none.
+        // A name that includes a folder is looked for in the media folder first.
         let files =
             FileKind(path: name) == .video
             ? [name] : DatasetFiles.videoEndings.map { "\(name).\($0)" }
@@ -181,7 +181,8 @@ struct I2VBenchLayout: DatasetLayout {
         FileKind(path: name) == .video ? name.withoutEnding : name
     }
 
-    /// Words by file name. Throws: `TestSetError.unknownName` for a file that the annotations do not name.
+    /// Adds labels from a file that lists them by video. Throws: `TestSetError.unknownName` for a video that the annotations do
+    /// not name.
     private func addLabels(
         _ file: String, _ columns: [String], to entries: inout [DatasetEntry],
         _ set: (inout DatasetEntry, [String]) -> Void

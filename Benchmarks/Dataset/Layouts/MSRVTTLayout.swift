@@ -40,7 +40,7 @@ struct MSRVTTLayout: DatasetLayout {
 
     private struct Annotations {
         var videos: [Video] = []
-        /// By the id of the video.
+        /// The captions of each video, by its id.
         var captions: [String: [Caption]] = [:]
     }
 

@@ -104,7 +104,7 @@ struct UCF101Layout: DatasetLayout {
         var text: String
         var words: [String]
 
-        /// Blank lines do not count. Throws: `TestSetError.unreadable`.
+        /// Reads the lines that are not blank. Throws: `TestSetError.unreadable`.
         static func all(in file: String) throws -> [Line] {
             try ManifestText.lines(ManifestText.read(file)).enumerated().map { number, text in
                 let words = text.split(whereSeparator: \.isWhitespace).map(String.init)
