@@ -8,13 +8,13 @@ package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     case blur
     /// Every frame but the first shifted by up to 8 pixels, at random.
     case jitter
-    /// Some frames, up to all, in another order.
+    /// Some or all frames are reordered.
     case shuffle
     /// The last frames, up to all but the first, repeat the one before them.
     case freeze
     /// The last frames, up to all but the first, are those of another clip.
     case subjectSwap = "subject swap"
-    /// Some clips, up to all, have the words of another clip.
+    /// Some or all clips get the caption of another clip.
     case captionSwap = "caption swap"
 
     /// Returns the corrupted frames of a clip.
@@ -23,7 +23,7 @@ package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     ///
     /// - Parameter degree: 0 (nothing) to 1.
     /// - Parameter other: the clip that `subjectSwap` takes frames from; as long and large as `frames`.
-    /// - Parameter seed: of the random choices.
+    /// - Parameter seed: the seed of the random choices.
     package func applied(
         to frames: [RGBImage], degree: Double, other: [RGBImage], seed: UInt64
     ) -> [RGBImage] {
@@ -58,7 +58,7 @@ package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
         Double(number) < degree * Double(count)
     }
 
-    /// A random choice of frames, each of which ends where another one of them was.
+    /// Returns the frames with a random subset of them permuted cyclically.
     private static func reordered(
         _ frames: [RGBImage], degree: Double, random: inout DemoRandom
     ) -> [RGBImage] {
@@ -82,7 +82,7 @@ extension RGBImage {
             pixels: (0..<width * height * 3).map { _ in UInt8(random.below(256)) })
     }
 
-    /// The sum of twelve uniform draws is as good as normal, and alike on every machine.
+    /// Adds noise. The sum of twelve uniform draws is nearly normal, and the same on every machine.
     fileprivate func noisy(deviation: Double, random: inout DemoRandom) -> RGBImage {
         var result = pixels
         for index in result.indices {
@@ -111,7 +111,7 @@ extension RGBImage {
         return RGBImage(width: width, height: height, pixels: levels.map { UInt8(($0 + 0.5).rounded(.down)) })
     }
 
-    /// The picture moved; its edges are repeated where nothing was.
+    /// Shifts the image, and fills the gap by repeating its edges.
     fileprivate func shifted(right: Int, down: Int) -> RGBImage {
         var result = pixels
         for row in 0..<height {

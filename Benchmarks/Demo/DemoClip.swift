@@ -19,7 +19,7 @@ public struct DemoClip: Sendable {
     public let split: DemoSplit
     /// Number within category and split, starting at 0.
     public let number: Int
-    /// "a red ball rolls to the right on green grass"
+    /// The prompt, such as "a red ball rolls to the right on green grass".
     public let caption: String
     public let objects: [String]
     public let scene: String
@@ -38,13 +38,13 @@ public struct DemoClip: Sendable {
     /// All categories.
     public static var categories: [String] { Scene.categories.map(\.name) }
 
-    /// Nil when there is no such category; the number must lie within the split.
+    /// Returns nil if there is no such category. The number must be within the split.
     public init?(category: String, split: DemoSplit, number: Int, width: Int, height: Int) {
         guard let draw = Scene.categories.first(where: { $0.name == category })?.draw else { return nil }
         precondition(number >= 0 && number < split.seeds.count, "clip \(number) is outside its split")
         let seed = split.seeds.lowerBound + UInt64(number)
         var drawn = Scene(random: DemoRandom(category, seed: seed))
-        // A few clips show all kinds.
+        // Cycling through the four kinds makes even a few clips show all of them.
         let words = draw(&drawn, number % 4)
         self.category = category
         self.split = split
@@ -69,7 +69,7 @@ public struct DemoClip: Sendable {
 }
 
 extension Scene {
-    /// What draws a clip of each category; there are four kinds of it.
+    /// The function that draws a clip of each category. Its second argument selects one of four kinds.
     fileprivate static let categories: [(name: String, draw: @Sendable (inout Scene, Int) -> Caption)] = [
         ("balls", { $0.balls($1) }), ("vehicles", { $0.vehicles($1) }), ("boats", { $0.boats($1) }),
         ("sky", { $0.sky($1) }), ("fish", { $0.fish($1) }), ("landscapes", { $0.landscapes($1) }),
@@ -77,15 +77,17 @@ extension Scene {
     ]
 }
 
+/// The prompt and the labels of a demo clip.
 struct Caption: Sendable, Hashable {
     /// A full description, such as "a red ball rolls to the right on green grass".
     var text: String
     var objects: [String]
-    /// Where it is, in one or two words.
+    /// The scene label, in one or two words.
     var scene: String
     var motion: [MotionWord]
 }
 
+/// The motion labels of demo clips.
 enum MotionWord: String, Sendable, Hashable, CaseIterable {
     case left, right, up, down, rotate
     case zoomIn = "zoom in"

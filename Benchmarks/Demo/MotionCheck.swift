@@ -5,7 +5,7 @@ import Media
 /// Every frame is predicted from the next at the pixels that the renderer moves by half a pixel or more and that stay
 /// visible: where the true flow takes them, where they are, and where the flow backwards would take them.
 package struct MotionCheck: Sendable {
-    /// Mean squared errors of the three predictions, in bytes².
+    /// The mean squared errors of the three predictions, in squared 8-bit values.
     package let forward, still, backward: Double
     /// Forward error over backward error of copies of the first frame.
     private let frozenRatio: Double

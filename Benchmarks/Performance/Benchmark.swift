@@ -115,7 +115,7 @@ struct BenchmarkCase: Sendable {
     let bytes: Double
     /// Whether `--quick` leaves it out.
     let isSlow: Bool
-    /// Makes inputs and returns the work of one run. Called once, not timed, on the threads of the benchmark.
+    /// Makes the inputs and returns a closure for one run. It is called once, untimed, on the benchmark's threads.
     let prepare: @Sendable () throws -> @Sendable () throws -> Void
 
     init(
@@ -151,7 +151,7 @@ enum BenchmarkRegistry {
         }
     }
 
-    /// As a metric sees it: open a file, every frame to RGB.
+    /// Decodes as a metric does: it opens a file and converts every frame to RGB.
     private static let decoding = BenchmarkCase(name: "decode mp4", shape: "16×256×256 H.264") {
         let clip = try TemporaryClip(frames: 16, side: 256)
         return {
@@ -162,7 +162,7 @@ enum BenchmarkRegistry {
     }
 }
 
-/// A clip of a moving pattern with fine texture, which goes away with its last owner.
+/// A temporary video of a moving pattern with fine texture. The file is deleted when the object is released.
 private final class TemporaryClip: Sendable {
     let path: String
 

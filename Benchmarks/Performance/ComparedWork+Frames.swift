@@ -3,7 +3,7 @@ import Foundation
 import Media
 import Tensor
 
-/// What is done to frames around the networks.
+/// The benchmarks of work on frames outside the networks: pixel metrics, resizing and decoding.
 extension ComparedWork {
     static let frames: [ComparedWork] = [
         pairs("psnr", "PSNR") { FrameDifferences.psnr(of: $0) },

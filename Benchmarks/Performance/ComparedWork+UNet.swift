@@ -7,7 +7,7 @@ extension ComparedWork {
     private struct Level {
         var side: Int
         var channels: Int
-        /// nil at the deepest level, which has no transformers.
+        /// The number of attention heads. It is nil at the deepest level, which has no transformers.
         var heads: Int?
 
         var tokens: Int { frameCount * side * side }

@@ -14,9 +14,9 @@ struct ComparedWork: Sendable {
     let shape: String
     /// All matrix products of one forward, two operations per multiply-add, nothing counted twice.
     let operations: Double
-    /// Takes gigabytes and many seconds.
+    /// Whether it takes gigabytes and many seconds.
     let isSlow: Bool
-    /// Makes what is timed, and its inputs.
+    /// Creates the network and its inputs, and returns the closure to time.
     let prepare: @Sendable () throws -> Forward
 
     init(
@@ -223,7 +223,7 @@ struct ComparedWork: Sendable {
         },
     ]
 
-    /// - Parameter value: of two sets of as many vectors that lie apart.
+    /// - Parameter value: computes the metric from two equally large sets of vectors with different distributions.
     private static func set(
         _ id: String, _ title: String, _ size: [Int], _ operations: Double, shape: String? = nil,
         isSlow: Bool = false, value: @escaping @Sendable ([FeatureMatrix]) throws -> [Double]
@@ -269,13 +269,13 @@ struct ComparedWork: Sendable {
 /// implementations that round differently would not give the same numbers.
 struct BenchmarkWeights: WeightSource {
     let factors: [(prefix: String, factor: Float)]
-    /// Of leaking activations.
+    /// A factor for the slopes of leaky activations.
     var slope: Float?
 
     static let raft = BenchmarkWeights(factors: [
         ("fnet.conv2.", 0.25), ("cnet.conv2.", 0.0625), ("update_block.flow_head.conv2.", 0.25),
     ])
-    /// Points hardly move.
+    /// With these weights, the tracked points hardly move.
     static let coTracker = BenchmarkWeights(factors: [("updateformer.flow_head.", 0.001)])
     static let amt = BenchmarkWeights(
         factors: [

@@ -10,8 +10,8 @@ import Statistics
 import Synchronization
 import Tensor
 
-/// What a GPU shows: how close its numbers are to the processor's, the time and memory of a video, and the speed of networks
-/// beside PyTorch on the same GPU.
+/// Prints a report on a GPU: how close its numbers are to the CPU's, the time and memory of generating a video, and the speed
+/// of networks compared with PyTorch on the same GPU.
 struct DeviceReport {
     let compute: Compute
     /// Whether the demo's small model takes the place of the published one.
@@ -29,7 +29,7 @@ struct DeviceReport {
         try video()
     }
 
-    /// Flushed, so that a long run shows what it has, also in a file.
+    /// Prints a row and flushes it, so that a long run shows its results so far, even in a file.
     private func row(_ what: String, _ found: String, _ asked: String) {
         print("| \(what) | \(found) | \(asked) |")
         fflush(nil)
@@ -37,7 +37,7 @@ struct DeviceReport {
 
     // MARK: - Numbers
 
-    /// The operation that is furthest from the processor's kernels, for its tolerance.
+    /// Prints the operation that differs most from the CPU's kernels, relative to its tolerance.
     private func operations() {
         for precision in [Precision.float32, .float16] {
             let findings = DeviceCheck(device).operations(precision)
@@ -82,7 +82,7 @@ struct DeviceReport {
 
     // MARK: - A video
 
-    /// The second of two videos, because the first one also prepares the networks.
+    /// Times the second of two videos, because the first one also prepares the networks.
     private func video() throws {
         let (generator, weights) = try generator()
         let side = 256
@@ -155,7 +155,7 @@ struct DeviceReport {
         }
     }
 
-    /// With the published weights where they are on this machine.
+    /// Returns the generator and the kind of its weights. A full report uses the official ones if they are on this machine.
     private func generator() throws -> (any BundledGenerator, String) {
         func make(_ weights: WeightChoice) throws -> any BundledGenerator {
             try GeneratorRegistry.make(
@@ -185,7 +185,7 @@ struct DeviceReport {
     private static func scientific(_ value: Double) -> String { String(format: "%.1e", value) }
 }
 
-/// Tells how much memory of this machine the sessions of a device take.
+/// Measures how much host memory the sessions of a device take.
 private final class MeasuredRunner: GraphRunner {
     private let base: any GraphRunner
     /// The most that one session has added, in bytes.

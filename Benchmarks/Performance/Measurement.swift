@@ -55,7 +55,7 @@ extension [Double] {
     }
 }
 
-/// Multiply-adds per second that registers alone allow: the mark that kernels are measured against.
+/// The peak rate of multiply-adds without memory accesses, against which kernels are measured.
 struct MachinePeak: Codable {
     /// GFLOP/s of one thread, and of all threads of the benchmark together.
     let oneThread: Double
@@ -89,7 +89,7 @@ struct MachinePeak: Codable {
     }
 }
 
-/// What `--json` prints: times in milliseconds, rates in GFLOP/s.
+/// The results that `--json` prints, with times in milliseconds and rates in GFLOP/s.
 struct BenchmarkReport: Codable {
     let threads: Int
     let precision: String
@@ -112,7 +112,8 @@ struct BenchmarkReport: Codable {
         }
     }
 
-    /// The cases that have become slower: by more than the tolerance, and in every run than the baseline's median.
+    /// Lists the cases whose median is slower by more than the tolerance, and whose every run is slower than the baseline's
+    /// median.
     func slower(than baseline: BenchmarkReport) -> String {
         let earlier = Dictionary(baseline.cases.map { ($0.name + $0.shape, $0) }) { first, _ in first }
         let pairs = cases.compactMap { now in earlier[now.name + now.shape].map { (now: now, before: $0) } }

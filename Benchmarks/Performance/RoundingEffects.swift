@@ -5,6 +5,7 @@ import Reports
 import Statistics
 import Tensor
 
+/// The subcommand that measures how much scores change when their networks compute in int16.
 struct Int16Effects: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "int16", abstract: "Score videos in fp32 and in int16.")
@@ -51,7 +52,7 @@ struct RoundingEffects: ParsableArguments {
         }
     }
 
-    /// Of every video or set, in the units of the tables.
+    /// Returns a metric's values for every video or set, in the units of the report's tables.
     private static func values(of metric: MetricInfo, in content: ReportContent) -> [Double] {
         let ofVideos = content.scores.filter { $0.metric == metric.id }.compactMap(\.value)
         let ofSets = content.setValues.filter { $0.metric == metric.id }.compactMap(\.value)

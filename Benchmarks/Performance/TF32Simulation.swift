@@ -3,7 +3,7 @@ import ArgumentParser
 import Foundation
 import Tensor
 
-/// Measures what decides the list in `NetworkPrecision`.
+/// The subcommand that measures how much TF32's rounding changes scores. The list in `NetworkPrecision` is based on it.
 struct TF32Simulation: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tf32",

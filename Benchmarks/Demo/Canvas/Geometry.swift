@@ -12,7 +12,7 @@ package struct Point: Sendable, Hashable {
     static func - (left: Point, right: Point) -> Point { Point(left.x - right.x, left.y - right.y) }
 }
 
-/// `(x, y) → (xx·x + xy·y + x0, yx·x + yy·y + y0)`.
+/// An affine map of the plane: `(x, y) → (xx·x + xy·y + x0, yx·x + yy·y + y0)`.
 struct Affine: Sendable, Hashable {
     var xx = 1.0
     var xy = 0.0
@@ -29,14 +29,14 @@ struct Affine: Sendable, Hashable {
 
     static func scale(_ factor: Double) -> Affine { scale(factor, factor) }
 
-    /// Clockwise as seen on the screen, since y points down.
+    /// A rotation that is clockwise on the screen, since y points down.
     static func rotation(turns: Double) -> Affine {
         let sine = Trigonometry.sine(turns: turns)
         let cosine = Trigonometry.cosine(turns: turns)
         return Affine(xx: cosine, xy: -sine, yx: sine, yy: cosine)
     }
 
-    /// `self` about a fixed point other than the origin.
+    /// Returns this map applied about the fixed point (x, y) instead of the origin.
     func about(_ x: Double, _ y: Double) -> Affine { .shift(x, y) * self * .shift(-x, -y) }
 
     static func * (left: Affine, right: Affine) -> Affine {
@@ -61,11 +61,11 @@ struct Affine: Sendable, Hashable {
     }
 }
 
-/// Where a layer is at every frame.
+/// The placement of a layer as a function of the frame index.
 struct Motion: Sendable {
     private let placement: @Sendable (Double) -> Affine
 
-    /// - Parameter placement: from the layer's coordinates to its parent's, at a frame index.
+    /// - Parameter placement: maps the layer's coordinates to its parent's at a frame index.
     init(_ placement: @escaping @Sendable (Double) -> Affine) { self.placement = placement }
 
     func callAsFunction(_ frame: Double) -> Affine { placement(frame) }
@@ -74,7 +74,7 @@ struct Motion: Sendable {
 
     static func at(_ x: Double, _ y: Double) -> Motion { Motion { _ in .shift(x, y) } }
 
-    /// From (x, y) at frame 0, by (dx, dy) a frame.
+    /// Starts at (x, y) and moves by (dx, dy) in each frame.
     static func glide(_ x: Double, _ y: Double, _ dx: Double, _ dy: Double) -> Motion {
         Motion { frame in .shift(x + dx * frame, y + dy * frame) }
     }
@@ -83,7 +83,7 @@ struct Motion: Sendable {
         Motion { frame in .rotation(turns: start + perFrame * frame) }
     }
 
-    /// To and fro about the origin, `amount` turns each way.
+    /// Rotates back and forth about the origin, by `amount` turns each way.
     static func rock(_ amount: Double, period: Double, phase: Double = 0) -> Motion {
         Motion { frame in
             .rotation(turns: amount * Trigonometry.sine(turns: phase + frame / period))

@@ -16,7 +16,7 @@ struct Paint: Sendable {
 
     static func solid(_ color: Color) -> Paint { Paint { _ in color } }
 
-    /// From `top` at `from` to `bottom` at `to`, held beyond.
+    /// A gradient from `top` at y = `from` to `bottom` at y = `to`. It is constant beyond them.
     static func vertical(_ top: Color, _ bottom: Color, from: Double, to: Double) -> Paint {
         Paint { point in top.mixed(with: bottom, clamp((point.y - from) / (to - from))) }
     }
@@ -25,7 +25,7 @@ struct Paint: Sendable {
         Paint { point in left.mixed(with: right, clamp((point.x - from) / (to - from))) }
     }
 
-    /// From `inner` at the centre to `outer` at `radius`, quadratically, which reads as a round body.
+    /// A quadratic gradient from `inner` at the centre to `outer` at `radius`, which looks like a round body.
     static func radial(_ inner: Color, _ outer: Color, x: Double = 0, y: Double = 0, radius: Double) -> Paint
     {
         Paint { point in
@@ -113,6 +113,7 @@ extension Color: ExpressibleByIntegerLiteral {
     init(integerLiteral hex: UInt32) { self.init(hex) }
 }
 
+/// A colour with the word that captions use for it.
 struct NamedColor: Sendable {
     let name: String
     let color: Color
@@ -192,7 +193,8 @@ enum Noise {
     }
 }
 
-/// SplitMix64 (Steele, Lea, Flood 2014): integer arithmetic only, the same stream on every machine.
+/// The demo's random numbers, from SplitMix64 (Steele, Lea, Flood 2014). Integer arithmetic gives every machine the same
+/// stream.
 struct DemoRandom: Sendable {
     private var state: UInt64
 

@@ -133,7 +133,7 @@ struct Layer: Sendable {
     /// Below 1 the surface lets through what lies behind; it then has no flow of its own.
     var opacity: Double
     var motion: Motion
-    /// What it is part of, from the whole to the part: a hull belongs to a sailboat and is a boat.
+    /// The names of the objects that it is part of, outermost first. A hull has the names `sailboat` and `boat`.
     var names: [String]
 }
 
@@ -144,7 +144,7 @@ struct Scene: Sendable {
     private(set) var layers: [Layer] = []
     /// From scene coordinates (a square of 64 by 64) to the picture's.
     var camera: Motion = .still
-    /// Of what is being drawn.
+    /// The names of the objects that are being drawn.
     private var names: [String] = []
 
     init(random: DemoRandom) { self.random = random }
@@ -266,7 +266,7 @@ public struct NamedBox: Sendable, Hashable {
 }
 
 extension Renderer {
-    /// The boxes of what can be seen at `frame`, one for each of `names`; what cannot be seen has none.
+    /// Returns the bounding box of each named object that is visible at `frame`.
     func boxes(of names: [String], at frame: Int) -> [NamedBox] {
         let placed = placed(at: frame)
         var edges: [String: SIMD4<Float>] = [:]

@@ -108,6 +108,7 @@ struct Shape: Sendable {
     }
 }
 
+/// An axis-aligned bounding rectangle, whose sides may be infinite.
 struct Bounds: Sendable, Hashable {
     var left: Double
     var top: Double

@@ -1,3 +1,4 @@
+/// Draws the demo category `balls`: a ball that rolls or bounces on grass, on a beach or in a room.
 extension Scene {
     mutating func balls(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 0

@@ -1,3 +1,4 @@
+/// Draws the demo category `boats`: a sailboat or a steamboat that crosses the sea.
 extension Scene {
     mutating func boats(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 0

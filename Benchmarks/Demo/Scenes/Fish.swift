@@ -1,3 +1,4 @@
+/// Draws the demo category `fish`: one or three fish that swim among seaweed and bubbles.
 extension Scene {
     mutating func fish(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 1

@@ -1,3 +1,4 @@
+/// Draws the demo category `houses`: the camera zooms in on a house or a castle, or out from it.
 extension Scene {
     mutating func houses(_ kind: Int) -> Caption {
         let approaches = kind % 2 == 0

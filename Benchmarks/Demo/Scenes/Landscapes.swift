@@ -1,3 +1,4 @@
+/// Draws the demo category `landscapes`: mountains, a desert, a forest or a city at night.
 extension Scene {
     /// A camera that pans over a landscape; what is near passes faster.
     mutating func landscapes(_ kind: Int) -> Caption {

@@ -15,7 +15,7 @@ struct Daylight: Sendable {
     static let usual = [day, day, sunset, dawn]
 }
 
-// What several categories share.
+// Draws the background elements that several categories share.
 extension Scene {
     mutating func addSky(_ light: Daylight, horizon: Double) {
         add(.everything, .vertical(light.top, light.horizon, from: 0, to: horizon))

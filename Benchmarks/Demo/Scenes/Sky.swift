@@ -1,3 +1,4 @@
+/// Draws the demo category `sky`: a balloon, an aeroplane, a bird or a rocket in flight.
 extension Scene {
     mutating func sky(_ kind: Int) -> Caption {
         switch kind {

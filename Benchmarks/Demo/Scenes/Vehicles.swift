@@ -1,3 +1,4 @@
+/// Draws the demo category `vehicles`: a car, bus or truck on a city street or a country road.
 extension Scene {
     mutating func vehicles(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 1
@@ -74,7 +75,7 @@ extension Scene {
         }
     }
 
-    /// Draws the body with its tyres' feet at the origin, facing right; answers where the wheels go.
+    /// Draws the body facing right, with the road at y = 0. Returns the x positions of the wheels.
     private mutating func addBody(_ model: String, _ color: Color, _ path: Motion) -> [Double] {
         let body = Paint.vertical(color.lighter(0.25), color.darker(0.25), from: -16, to: -2)
         let glass = Paint.vertical(0xdff1fb, 0x7fa8c4, from: -16, to: -8)

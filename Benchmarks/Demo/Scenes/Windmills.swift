@@ -1,3 +1,4 @@
+/// Draws the demo category `windmills`.
 extension Scene {
     /// Things that turn on the spot: windmills, wind turbines, Ferris wheels.
     mutating func windmills(_ kind: Int) -> Caption {

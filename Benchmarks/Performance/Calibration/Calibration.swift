@@ -104,18 +104,18 @@ struct Simulation {
 struct Draws {
     var random: SplitMix64
 
-    /// Between 0 and 1, both excluded.
+    /// Returns a number between 0 and 1, both excluded.
     mutating func uniform() -> Double { (Double(random.next() >> 12) + 0.5) * 0x1p-52 }
 
     mutating func exponential() -> Double { -log(uniform()) }
 
-    /// By the Box-Muller transform.
+    /// Returns a standard normal number, by the Box-Muller transform.
     mutating func normal() -> Double { (2 * exponential()).squareRoot() * cos(2 * .pi * uniform()) }
 
     mutating func success(_ probability: Double) -> Double { uniform() < probability ? 1 : 0 }
 }
 
-/// How often something happened.
+/// Counts how often an event happens in a series of trials.
 struct Frequency {
     private var hits = 0
     private var trials = 0

@@ -32,7 +32,7 @@ struct DistributionPageSimulation {
     private struct Sets {
         var metric: any SetMetric
         var reference: SimulatedSet
-        /// One for each variant.
+        /// The generated videos of each variant.
         var videos: [SimulatedSet]
     }
 
@@ -142,7 +142,7 @@ extension DistributionPageSimulation {
     /// The features of real videos for one metric, each as samples × vectors × dimensions.
     struct RealFeatures: Decodable {
         var metric: String
-        /// What tells the model from the baseline.
+        /// The name of the difference between the model and the baseline.
         var effect: String
         var reference: [[[Float]]]
         var baseline: [[[Float]]]
@@ -152,7 +152,8 @@ extension DistributionPageSimulation {
     }
 
     private static let sizes = [56, 80, 112, 160, 224, 320, 448]
-    /// What Bonferroni's correction leaves for each test of a distribution metric in the demo, if these are tested apart.
+    /// The significance level of each test of a distribution metric in the demo, if they are tested separately with
+    /// Bonferroni's correction.
     private static let separateLevel = 0.00028
 
     /// How often the difference between two models gets the right verdict, in the joint test and in a separate one.

@@ -2,29 +2,29 @@ import Foundation
 import Metrics
 import Tensor
 
-/// Features with independent components, of which the k-th has the variance scale²/k^decay.
+/// Simulates feature vectors with independent components, of which the k-th has the variance scale²/k^decay.
 struct FeatureModel {
     var dimension = 32
-    /// Of the generated features, in standard deviations of every component.
+    /// The shift of the generated features' mean, in standard deviations of every component.
     var shift = 0.0
     /// Correlation of a generated video with the real clip of its sample.
     var resemblance = 0.0
     var seeds = 1
-    /// Vectors of a video. Two of them have a correlation of 0.8.
+    /// The number of vectors per video. Any two of them have a correlation of 0.8.
     var frames = 1
     /// Whether components are exponential instead of normal.
     var isSkewed = false
     var referenceRatio = 1.0
     var decay = 1.0
     var scale = 1.0
-    /// Of the generated features, as a share of the reference's.
+    /// The spread of the generated features, as a fraction of the reference's.
     var spread = 1.0
     /// Samples of a group have a correlation of 0.5, in the reference and in what a model adds.
     var groupSize = 1
 
     private var deviations: [Double] { (1...dimension).map { scale * pow(Double($0), -decay / 2) } }
 
-    /// Both populations have the same covariance, so that only their means count.
+    /// The true Fréchet distance. Both populations have the same covariance, so only their means count.
     var frechetDistance: Double { deviations.reduce(0) { $0 + shift * shift * $1 * $1 } }
 
     func reference(samples: Int, _ draws: inout Draws) -> SimulatedSet {
@@ -82,9 +82,10 @@ struct FeatureModel {
     }
 }
 
+/// Simulated features of a set of videos, in the form that distribution metrics read.
 struct SimulatedSet: FeatureSet {
     let name: String
-    /// What the real clip of each sample shows, with unit variance.
+    /// The latent content of each sample's reference video, with unit variance.
     var contents: [[Double]] = []
     var videos: [Tensor] = []
     var samples: [String] = []
@@ -99,7 +100,7 @@ struct SimulatedSet: FeatureSet {
         SimulatedSet(name: name, videos: Array(videos.prefix(count)), samples: Array(samples.prefix(count)))
     }
 
-    /// Without the videos at some positions.
+    /// Returns the set without the videos at some positions.
     func without(_ failed: Set<Int>) -> SimulatedSet {
         let kept = videos.indices.filter { !failed.contains($0) }
         return SimulatedSet(name: name, videos: kept.map { videos[$0] }, samples: kept.map { samples[$0] })

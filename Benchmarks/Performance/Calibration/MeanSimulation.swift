@@ -2,7 +2,7 @@ import ArgumentParser
 import Foundation
 import Statistics
 
-/// Intervals of means and rates, and intervals and tests of their paired differences.
+/// Simulates the coverage of the intervals of means, rates and paired differences, and the false positives of the paired test.
 struct MeanSimulation {
     let simulation: Simulation
     let real: [RealScores]
@@ -162,7 +162,7 @@ struct RealScores {
     private static func read(file: String, in folder: String) throws -> [RealScores] {
         let lines = try String(contentsOfFile: folder + "/" + file, encoding: .utf8)
             .split(whereSeparator: \.isNewline).map { $0.components(separatedBy: ",") }
-        // By metric, model and sample.
+        // The scores, keyed by metric, model and sample.
         var values: [String: [String: [String: Double]]] = [:]
         for (number, line) in lines.enumerated().dropFirst() {
             let row = Dictionary(zip(lines[0], line)) { first, _ in first }

@@ -17,7 +17,7 @@ struct PageSimulation {
     private static let samples = 48
     private static let categories = 4
     private static let groupSize = 3
-    /// Of the difference between two variants on one sample; about twice the margin.
+    /// The standard deviation of the difference between two variants on one sample. It is about twice the margin.
     private static let deviation = 0.01
     private static let metrics: [MetricInfo] = (0..<8).map {
         MetricInfo(
@@ -119,7 +119,7 @@ struct PageSimulation {
         return FirstPage(try Report(content, bootstrap: ClusterBootstrap(resamples: 10))).claims
     }
 
-    /// Standard normal, one for each sample.
+    /// Returns a standard normal error for each sample.
     private func errors(_ kind: Scores, _ draws: inout Draws) -> [Double] {
         let own = (0..<Self.samples).map { _ in draws.normal() }
         guard kind == .grouped else { return own }

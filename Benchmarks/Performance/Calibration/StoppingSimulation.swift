@@ -17,9 +17,9 @@ struct StoppingSimulation {
     private struct Row {
         var used: Double
         var wrong: Double
-        /// With a margin of zero, so that no early equivalence hides them.
+        /// The false verdicts when there is no difference. The margin is zero, so that no early equivalence hides them.
         var falseWinners: Double
-        /// Of the two signs, the worse.
+        /// The false verdicts when the difference is just beyond the margin, in the worse of the two directions.
         var falsePasses: Double
 
         var values: [Double] { [used, wrong, falseWinners, falsePasses] }

@@ -1,7 +1,7 @@
 import Foundation
 import Statistics
 
-/// Intervals of human evaluations, in which every rater judges every sample.
+/// Simulates the coverage of the intervals of human evaluations, in which every rater judges every sample.
 struct StudySimulation {
     let simulation: Simulation
 
@@ -60,7 +60,7 @@ struct StudySimulation {
         simulation.printRow([name] + cells)
     }
 
-    /// By sample and rater: unit noise, plus effects of both with the given standard deviations.
+    /// Returns an answer for each sample and rater: unit noise, plus effects of both with the given standard deviations.
     private func answers(_ design: Design, raters: Double, samples: Double, _ draws: inout Draws)
         -> [[Double]]
     {
