@@ -1,4 +1,4 @@
-/// Products and sums that answer nil instead of overflowing.
+/// Products and sums that return nil instead of overflowing.
 package enum Checked {
     package static func product(_ factors: some Sequence<Int>) -> Int? {
         var result = 1

@@ -1,4 +1,4 @@
-/// What is wrong with the contents of a file. Whoever knows the file's name says the rest.
+/// An error in the contents of a file, as what was expected and what was found. The caller adds the file's name.
 package struct Damage: Error, Equatable {
     package let expected: String
     package let found: String

@@ -1,6 +1,6 @@
 import Foundation
 
-/// What a folder's hidden records say about the files that i2vbench has written there. `ReportFolder` writes them.
+/// Reads the hidden records that list the files i2vbench has written into a folder. `ReportFolder` writes them.
 package struct ExportRecord {
     /// The record of a whole report.
     package static let reportName = ".i2vbench-files"
@@ -21,7 +21,7 @@ package struct ExportRecord {
         private enum CodingKeys: String, CodingKey { case path, subject, isResults }
     }
 
-    /// Files and folders, as seen from the record's folder.
+    /// The recorded files and folders, relative to the record's folder.
     package private(set) var paths: Set<String> = []
     package private(set) var hasReport = false
     /// Whether an experiment keeps its own report here.
@@ -40,7 +40,7 @@ package struct ExportRecord {
 
     /// The copies that a report has put into a folder of the user's own videos or images, as seen from that folder.
     ///
-    /// This is empty if the folder has nothing else, because whoever names it then means the copies.
+    /// The result is empty if the folder has nothing else, because the user then means the copies.
     package static func copies(amongFilesIn folder: String) -> Set<String> {
         let full = URL(fileURLWithPath: folder).resolvingSymlinksInPath().path
         let parts = ["assets", inputsFolder, previewsFolder, videosFolder]
@@ -56,7 +56,7 @@ package struct ExportRecord {
         return hasOthers ? copies : []
     }
 
-    /// The copies in a report's folder that have such names. Version 0.8.0 did not record them.
+    /// Returns the files in a report's folder that are named like copies. Version 0.8.0 did not record its copies.
     package static func unrecordedCopies(in folder: String) -> [String] {
         [inputsFolder, previewsFolder, videosFolder].flatMap { part in
             let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(part)")) ?? []
@@ -64,7 +64,7 @@ package struct ExportRecord {
         }
     }
 
-    /// Empty for a folder without records.
+    /// Reads a folder's records. The result is empty if it has none.
     package init(in folder: String) {
         for name in [Self.reportName, Self.excerptsName] {
             guard let text = FileManager.default.contents(atPath: "\(folder)/\(name)") else { continue }

@@ -1,9 +1,10 @@
 /// Finds the files of a folder that a table's cell names, with or without folders and extension. Letter case and the kind of
-/// punctuation matter only among namesakes.
+/// punctuation only rank the matches. For example, the cell `Red Boat` finds `boats/red_boat.mp4`.
 package struct FileIndex {
     package struct Match {
         package let path: String
-        /// Higher for more equal folders, then for the same spelling, the same extension, and the whole path.
+        /// The quality of the match. It rises with more equal folders, then with the same spelling, the same extension, and the
+        /// whole path.
         package let rank: Int
     }
 
@@ -11,7 +12,7 @@ package struct FileIndex {
         var path: String
         /// The parts of its absolute path, the last first.
         var parts: [Substring]
-        /// The same, as they are compared.
+        /// The parts in the normalised form in which they are compared.
         var keys: [String]
         /// How many of them are below the root.
         var depth: Int
@@ -19,9 +20,10 @@ package struct FileIndex {
 
     private let endings: Set<String>
     private var files: [File] = []
-    /// The positions of the files by each end of their keys below the root, so that namesakes in other folders cost no time.
+    /// The indices of the files for each suffix of their paths below the root, so that equal names in other folders cost no
+    /// time.
     private var byEnd: [ArraySlice<String>: [Int]] = [:]
-    /// The same for the longest end alone.
+    /// The indices of the files for their whole paths below the root.
     private var byWholePath: [ArraySlice<String>: [Int]] = [:]
     private var names: Set<String> = []
     private var longestName = 0

@@ -1,9 +1,10 @@
-/// Reads JSON strictly after RFC 8259, piece by piece. Faults know their line and byte, which Foundation does not tell.
+/// A strict JSON reader (RFC 8259) that is advanced token by token. Its errors have a line and a byte offset, unlike
+/// Foundation's.
 package struct JSONCursor {
-    /// What stopped the reading.
+    /// A syntax error.
     package struct Fault: Error {
         package let expected: String
-        /// The whole complaint, for people who write such files by hand.
+        /// The full message, for people who write such files by hand.
         package let reason: String
         package let position: Int
         package let line: Int
@@ -19,7 +20,7 @@ package struct JSONCursor {
         byte == 0x20 || byte == 0x09 || byte == 0x0a || byte == 0x0d
     }
 
-    /// The next byte that is no space, which stays; nil at the end.
+    /// Skips white space and returns the next byte without consuming it. Returns nil at the end.
     package mutating func next() -> UInt8? {
         while position < bytes.count, Self.isSpace(bytes[position]) {
             if bytes[position] == 0x0a { line += 1 }
@@ -41,21 +42,21 @@ package struct JSONCursor {
         return true
     }
 
-    /// - Parameter reason: nil to say what was found instead.
+    /// Returns an error at the current position. Without a `reason`, it says what was expected and what was found.
     package func fault(_ expected: String, _ reason: String? = nil) -> Fault {
         Fault(
             expected: expected, reason: reason ?? "expected \(expected), found \(found)", position: position,
             line: line)
     }
 
-    /// What stands here, for errors.
+    /// The text at the current position, for error messages.
     package var found: String {
         guard position < bytes.count else { return "the end of the file" }
         let word = bytes[position...].prefix { !Self.isSpace($0) }.prefix(20)
         return "“\(String(decoding: word, as: UTF8.self))”"
     }
 
-    /// An object, whose values `member` reads. It also gets the name's line.
+    /// Reads an object, calling `member` with each name and its line to read the value.
     package mutating func members(
         _ member: (inout JSONCursor, _ name: String, _ line: Int) throws -> Void
     ) throws {
@@ -76,7 +77,7 @@ package struct JSONCursor {
         }
     }
 
-    /// What stands between two marks, with commas in between.
+    /// Reads comma-separated items between two brackets.
     package mutating func items(
         _ open: Unicode.Scalar, _ close: Unicode.Scalar, _ item: (inout JSONCursor) throws -> Void
     ) throws {

@@ -11,7 +11,7 @@ package struct NumpyHeader: Sendable, Equatable {
     /// Longer headers than this are for record types.
     private static let largestLength = 1 << 16
 
-    /// - Parameter read: gives the next bytes of the file, fewer at its end. Afterwards the elements follow.
+    /// - Parameter read: returns the next bytes of the file, fewer at its end. Afterwards it is at the array's first element.
     /// - Throws: `Damage`, and the errors of `read`.
     package init(_ read: (Int) throws -> [UInt8]) throws {
         let start = try read(8)

@@ -29,7 +29,7 @@ package final class PartialFile {
     package private(set) var count = 0
     private let descriptor: Int32
     private let isFolder: Bool
-    /// Whether the file stays where it is at the end.
+    /// Whether the temporary path is left alone on deinitialisation.
     private var isKept = false
 
     /// Abandoned files are removed by their names, so no other program may use this ending.
@@ -49,7 +49,7 @@ package final class PartialFile {
             let descriptor = open(path, access | O_CLOEXEC, 0o666)
             guard descriptor >= 0 else { throw Failure(path: destination, number: errno) }
             let isBusy = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
-            // Whoever had it may have finished or removed it between the two calls.
+            // Another writer may have committed or removed the file between the two calls.
             if !isBusy, Self.isSame(descriptor, path) {
                 (self.path, self.descriptor) = (path, descriptor)
                 break
@@ -61,9 +61,9 @@ package final class PartialFile {
         removeContents()
     }
 
-    /// Goes on with a file that an earlier process began at `path`. It stays there if it is never committed.
+    /// Resumes a file that an earlier process began at `path`. It stays there if it is never committed.
     ///
-    /// The caller sees to it that no other process writes it. Throws: `Failure`.
+    /// The caller must ensure that no other process writes it. Throws: `Failure`.
     package init(for destination: String, resuming path: String) throws {
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
         guard descriptor >= 0 else { throw Failure(path: destination, number: errno) }
@@ -78,7 +78,7 @@ package final class PartialFile {
             && (opened.st_dev, opened.st_ino) == (named.st_dev, named.st_ino)
     }
 
-    /// What a killed process has left.
+    /// Discards whatever a killed process has left at the temporary path.
     private func removeContents() {
         guard isFolder else {
             _ = ftruncate(descriptor, 0)
@@ -138,7 +138,7 @@ package final class PartialFile {
     private func sync() throws {
         let names = isFolder ? try FileManager.default.contentsOfDirectory(atPath: path) : []
         for name in names { try Self.sync("\(path)/\(name)") }
-        // Some file systems cannot, which is no reason to lose the file.
+        // Some file systems cannot sync, which is no reason to lose the file.
         guard fsync(descriptor) == 0 || errno == EINVAL else { throw failure() }
     }
 

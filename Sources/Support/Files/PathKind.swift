@@ -1,12 +1,12 @@
 import Foundation
 
-/// What is at a path, or where a link there leads.
+/// Whether a path is a file or a folder. Symbolic links are followed.
 package enum PathKind: Sendable {
     /// Anything but a folder, such as a pipe.
     case file
     case folder
 
-    /// nil if there is nothing.
+    /// Returns nil if nothing exists at the path.
     package init?(at path: String) {
         var isFolder: ObjCBool = false
         guard FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else { return nil }

@@ -22,7 +22,7 @@ extension String {
         return self[..<slash].lastIndex { $0 != "/" }.map { String(self[...$0]) } ?? "/"
     }
 
-    /// The ends of a path from the longest to the last part: `b/cat/1`, `cat/1`, `1`.
+    /// The suffixes of a path, longest first: `b/cat/1`, `cat/1`, `1`.
     package var ends: [String] {
         let parts = split(separator: "/")
         return parts.indices.map { parts[$0...].joined(separator: "/") }
@@ -32,7 +32,7 @@ extension String {
 
     package var withoutEnding: String { (self as NSString).deletingPathExtension }
 
-    /// Where a path leads that this file names: relative ones begin in the file's folder.
+    /// Resolves a path that is written in the file `self`. A relative one starts in that file's folder.
     package func resolving(_ path: String) -> String {
         let folder = parentFolder
         return path.hasPrefix("/") || folder.isEmpty ? path : "\(folder)/\(path)"

@@ -1,12 +1,12 @@
 import Foundation
 
-/// What lies in the place of a file that was not downloaded.
+/// A stand-in for a file that was not really downloaded, recognised by its first bytes.
 package enum Placeholder: Sendable, Hashable {
     /// `git clone` without Git LFS leaves the file's hash and size.
     case gitLFS
-    /// `git annex` leaves the place of the file.
+    /// `git annex` leaves the path of the file's contents.
     case gitAnnex
-    /// A web page, such as that to log in, was saved under the file's name.
+    /// A web page, such as a login page, was saved under the file's name.
     case webPage
 
     /// Reads the beginning of a file.
@@ -19,7 +19,7 @@ package enum Placeholder: Sendable, Hashable {
     /// - Parameter head: the first bytes of the file, 64 if it has them.
     /// - Returns: nil for any other file.
     package init?(head: some Collection<UInt8>) {
-        // Every video is asked, and its bytes are no text.
+        // This compares bytes, because every video is checked and is not valid text.
         let text = head.prefix(64).drop { $0 == 32 || (9...13).contains($0) }
             .map { (65...90).contains($0) ? $0 + 32 : $0 }
         let beginnings: [(String, Placeholder)] = [

@@ -1,6 +1,7 @@
-/// A path as seen from a folder.
+/// Computes paths relative to a folder.
 package enum RelativePath {
-    /// `../videos/a.mp4` for `/run/videos/a.mp4` from `/run/report`; the path itself where they share nothing.
+    /// Returns `../videos/a.mp4` for `/run/videos/a.mp4` from `/run/report`, or the path itself if they have no folder in
+    /// common.
     package static func text(to path: String, from folder: String) -> String {
         let (target, base) = (components(path), components(folder))
         let common = zip(target, base).prefix { $0 == $1 }.count

@@ -2,13 +2,13 @@
 package struct SeparatedValues {
     package struct Row {
         package let line: Int
-        /// Without the white space around them.
+        /// The cells, without the white space around them.
         package let cells: [String]
         /// The number of cells with text.
         package let filled: Int
         /// The number of cells up to the last one with text.
         package let end: Int
-        /// `# made by …`; a name such as `#1 fox.mp4` begins otherwise, and has cells beside it.
+        /// Whether the row is a comment, such as `# made by …`. A name such as `#1 fox.mp4` with further cells is not.
         package let isComment: Bool
 
         fileprivate init(_ written: [String], line: Int) {

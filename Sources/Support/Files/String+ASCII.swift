@@ -1,4 +1,5 @@
-// Reports pass megabytes through these. Going over bytes in an optimised module is many times as fast as going over characters.
+// Searches and replaces ASCII characters by bytes. Reports pass megabytes through these functions, and bytes in an optimised
+// module are many times faster than characters.
 extension String {
     /// Whether the text has any of some ASCII characters.
     package func containsASCII(anyOf characters: String) -> Bool {

@@ -1,4 +1,4 @@
-// These loops are here because this module is optimised in every build, and their callers run them for every file.
+// Compares strings by bytes. These loops are here because this module is optimised in every build, and they run for every file.
 extension String {
     /// Unlike `==`, this tells the Unicode forms of a letter apart.
     package func hasSameBytes(as other: String) -> Bool { utf8.elementsEqual(other.utf8) }

@@ -43,7 +43,7 @@ final class ArchiveCursor: @unchecked Sendable {
         return true
     }
 
-    /// Where the latest call of `advance` began to look for a header.
+    /// The offset at which the latest call of `advance` began to look for a header.
     var headerOffset: Int { Int(archive_read_header_position(handle)) }
 
     /// Describes the current member, before any of its bytes are read. The range is empty unless the member is stored.
@@ -131,7 +131,7 @@ private final class Input {
 
     let size: Int
     var blockSize = headerBlockSize
-    /// What the source threw, which cannot pass through C.
+    /// The error that the source threw. It is kept here because it cannot pass through C.
     private(set) var error: (any Error)?
     private let source: ArchiveReader.Source
     private let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: largestBlockSize, alignment: 16)
@@ -176,7 +176,7 @@ private final class Input {
     }
 }
 
-/// libarchive converts names to and from the character set of the thread's locale, which is otherwise ASCII.
+/// Runs `body` in a UTF-8 locale. libarchive converts names to and from the thread's character set, which is otherwise ASCII.
 func withUTF8Names<Result>(_ body: () -> Result) -> Result {
     let former = locale_use_utf8()
     defer { locale_restore(former) }

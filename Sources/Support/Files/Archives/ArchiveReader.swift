@@ -34,20 +34,21 @@ package final class ArchiveReader: @unchecked Sendable {
         package let size: Int
         /// The position among the archive's members.
         let index: Int
-        /// Where the member's bytes lie in the file: exactly if it `isStored`, otherwise with what follows up to the next one's.
+        /// The member's bytes in the file. The range is exact if it `isStored`, and otherwise extends to the next member's
+        /// bytes.
         package internal(set) var range: Range<Int>
 
         /// Whether `range` holds the contents as they are.
         package var isStored: Bool { kind == .file && compression == .none }
 
-        /// Whether the bytes in the file can unfold to the declared size: deflate makes at most 1032 bytes of one.
+        /// Whether the bytes in the file can expand to the declared size. Deflate expands by a factor of at most 1032.
         package var isReachable: Bool { size / 1032 <= range.count }
     }
 
-    /// What is wrong with a ZIP file that was cut off: its end tells where everything is.
+    /// The error for a truncated ZIP file, which lacks the end record that locates its members.
     package static let noEnd = Damage("an end record", "none")
 
-    /// In the order of the file.
+    /// The members, in the order of the file.
     package private(set) var entries: [Entry] = []
     private let format: Format
     private let size: Int
@@ -60,7 +61,7 @@ package final class ArchiveReader: @unchecked Sendable {
 
     /// Reads the headers of all members.
     ///
-    /// - Parameter size: of the file.
+    /// - Parameter size: the size of the file in bytes.
     /// - Throws: `Damage` for truncated or contradictory archives, duplicate names, encrypted members, and members that
     ///   overlap or leave the file; the errors of `source`.
     package init(_ format: Format, size: Int, source: @escaping Source) throws {
@@ -149,7 +150,8 @@ package final class ArchiveReader: @unchecked Sendable {
 }
 
 extension ArchiveReader.Entry {
-    /// Other methods can expand without a useful bound, and the packages do not contain all their libraries. Throws: `Damage`.
+    /// Throws `Damage` unless the member is stored or deflated. Other methods can expand without a useful bound, and the
+    /// packages do not contain all their libraries.
     package func requireSupportedCompression() throws {
         guard case .other(let method) = compression else { return }
         throw Damage("stored or deflated members", "\(method) compression for \"\(name)\"")

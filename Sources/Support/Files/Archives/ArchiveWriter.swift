@@ -18,7 +18,7 @@ package final class ArchiveWriter {
 
     private final class Output {
         let sink: Sink
-        /// What the sink threw, which cannot pass through C.
+        /// The error that the sink threw. It is kept here because it cannot pass through C.
         var error: (any Error)?
 
         init(_ sink: @escaping Sink) { self.sink = sink }

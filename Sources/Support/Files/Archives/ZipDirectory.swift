@@ -1,6 +1,7 @@
 import Foundation
 
-/// What the end of a ZIP file says and libarchive does not tell. The file is not trusted.
+/// Reads the facts in a ZIP file's central directory that libarchive does not expose: the declared number of members, and which
+/// of them lack a checksum. The file is not trusted.
 ///
 /// Source: PKWARE's APPNOTE.TXT, sections 4.3.12 to 4.3.16.
 struct ZipDirectory {
@@ -48,7 +49,7 @@ struct ZipDirectory {
         return names
     }
 
-    /// Beyond 4 GB, the offset is in a second end record, to which a locator before the first one points.
+    /// Returns the offset of the central directory. Beyond 4 GB it is in a ZIP64 end record, to which a locator points.
     private func directoryOffset() throws -> Int {
         let locatorSize = 20
         guard let locator = try bytes(at: endOffset - locatorSize, count: locatorSize),
