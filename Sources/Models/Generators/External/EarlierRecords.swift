@@ -3,14 +3,14 @@ import Foundation
 import Hashing
 import Records
 
-// Recognises the results that earlier versions stored for a custom model or metric. No migration can do that, because it takes the
-// user's files, and it saves days of generating.
+// Recognises the results that earlier versions stored for a custom model or metric, which saves days of generating. A database
+// migration cannot do that, because it needs the user's files.
 
 // MARK: - Scripts
 
 extension WorkerProgram {
-    /// Bundled adapters that were edited without changing their videos, and users' copies of them: the hash of the file, and
-    /// the hash under which the videos are stored. Any further edit makes an adapter another model again.
+    /// Maps the hash of an edited bundled adapter, or of a user's copy of it, to the hash under which its videos are stored.
+    /// These edits changed no video. Any further edit makes the adapter a different model.
     private static let earlierHashes = [
         "3f5fe0f67df57e5efb9c12d906894a12d07711e6e6db5573502d7c062e0d8eed": diffusersHash,
         "b9f67dd5e75a7c51eca1aac3c14692804ee476463b91aadbcdf8e8e18a8d9600": templateHash,
@@ -41,7 +41,7 @@ extension WorkerProgram {
 // MARK: - Files that options name
 
 extension OptionFiles {
-    /// A folder was identified by its files with these endings.
+    /// Earlier versions identified a folder by its files with these extensions.
     private static let weightEndings: Set = ["safetensors", "ckpt", "pt", "pth", "bin", "gguf", "onnx"]
     /// File systems round the times of files to this many seconds.
     private static let clockTolerance = 2.0
@@ -63,7 +63,7 @@ extension OptionFiles {
         return earlier
     }
 
-    /// The weights and configurations that such results are taken to have read.
+    /// The weights and configuration files that results of earlier versions are assumed to have read.
     fileprivate var presumedReads: [String] {
         let withWeights = folders.values.filter { !Self.files(in: $0, endings: Self.weightEndings).isEmpty }
         return withWeights.flatMap {
@@ -71,15 +71,16 @@ extension OptionFiles {
         }
     }
 
-    /// Before the format `11-keys`, a custom model was identified by the arithmetic and by the paths in its options.
+    /// Returns the hash from before the format `11-keys`, which identified a custom model by the arithmetic and the paths in
+    /// its options.
     package func earlierHash(of generator: GeneratorIdentity, arithmetic: String) throws -> String {
         var earlier = generator
         earlier.settings.merge(paths) { $1 }
         return SHA256.hex(of: try Variant.identity(of: earlier, arithmetic: arithmetic).utf8)
     }
 
-    /// Videos under that hash were made with the present files if they were written after this, in seconds since 1970. nil if the
-    /// options name no files.
+    /// The time, in seconds since 1970, after which videos under `earlierHash` were made with the present files. It is nil if
+    /// the options name no files.
     package var earliestValidVideo: Double? {
         let weights = folders.values.flatMap { Self.files(in: $0, endings: Self.weightEndings) }
         return (weights + hashes.keys).compactMap { path -> Double? in
@@ -92,7 +93,7 @@ extension OptionFiles {
 // MARK: - Records
 
 extension ProgramVariant {
-    /// A record from before the paths of scripts were stored, with today's settings in place of its own.
+    /// Finds a record from before the paths of scripts were stored, and returns it with its settings in the current form.
     func recordWithoutScript(among records: [ProgramRecord]) -> ProgramRecord? {
         let candidates = records.filter { record in
             record.script == nil && record.files.allSatisfy { $0.sha256 == tree.script.sha256 }
@@ -109,14 +110,15 @@ extension ProgramVariant {
         return found
     }
 
-    /// Files counted by their hashes or by their paths, and the negative prompt was left out even if it was an option.
+    /// The forms in which earlier versions stored a model's settings: with files as hashes or as paths, and without the
+    /// negative prompt.
     private var settingsAsModel: [[String: String]] {
         [earlier.values, earlier.values.merging(tree.options.paths) { $1 }].map { values in
             values.filter { $0.key != GeneratorIdentity.negativePromptKey }
         }
     }
 
-    /// Only one hash of a metric's script and options was recorded.
+    /// The forms in which earlier versions stored a metric's settings: as one hash of its script and options.
     private var settingsAsMetric: [[String: String]] {
         let options = earlier.metricOptions
         return [options, options.merging(tree.options.paths) { $1 }].map { options in
@@ -126,7 +128,8 @@ extension ProgramVariant {
 }
 
 extension [ProgramRecord] {
-    /// Whether one of these may identify a folder by its weights. Finding out hashes files that no model may read.
+    /// Whether a record may identify a folder by its weights, as earlier versions did. Only then is it worth hashing those
+    /// files.
     func haveEarlierFolders(_ tree: SourceTree, _ settings: ProgramHistory.Settings) -> Bool {
         !tree.options.folders.isEmpty
             && contains { record in
@@ -134,7 +137,7 @@ extension [ProgramRecord] {
             }
     }
 
-    /// Results without a script count as made by the modules that were first seen with that script, for any variant.
+    /// Completes a record without a script path with the modules that were first seen with that script, for any variant.
     func withKnownImports(_ record: ProgramRecord) -> ProgramRecord {
         guard record.script == nil else { return record }
         let tracked = filter { other in
@@ -153,7 +156,8 @@ extension [ProgramRecord] {
 extension ProgramRecord {
     fileprivate var predatesReads: Bool { !has(.readsSeen) && !files.contains(where: \.isValueOfOption) }
 
-    /// What its program is taken to have read where that was not recorded, because nothing may be loaded again to find out.
+    /// Returns the files that the program is assumed to have read where that was not recorded. The model is not loaded to find
+    /// out.
     func presumedFiles(in tree: SourceTree) -> Set<SourceFile> {
         var presumed: Set<SourceFile> = []
         if script == nil { presumed.formUnion(tree.later) }

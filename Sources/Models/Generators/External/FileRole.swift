@@ -1,18 +1,18 @@
 import Files
 import Records
 
-/// The beginnings of the names in a `ProgramRecord`. A name says how a file is found again; one without a role is that of a
-/// module in the description, or a path.
+/// The prefixes of file names in a `ProgramRecord`. A prefix says how the file is found again in a later command. A name
+/// without one is a module from the worker's description, or a path.
 enum FileRole: String {
-    /// A module that only a working process has shown.
+    /// A module that was first imported while the process worked, after it had described itself.
     case importedModule = "import "
-    /// The same in a folder that the script adds to the search path while it works.
+    /// Such a module in a folder that the script adds to the search path while it works.
     case loadedModule = "load "
-    /// What an option names, as in `option ckpt`, or a file in it, as in `option model/vae/config.json`.
+    /// The file or folder that an option names, as in `option ckpt`, or a file in it, as in `option model/vae/config.json`.
     case option = "option "
-    /// The one with the highest number in a folder that the program has listed, as in `newest runs/step_#.pt`.
+    /// The entry with the highest number in a folder that the program has listed, as in `newest runs/step_#.pt`.
     case newest = "newest "
-    /// The same for the one that was modified last.
+    /// The most recently modified entry of such a series.
     case lastModified = "last modified "
     /// A file of the newest commit that the cache of the Hugging Face Hub has.
     case hub = "hub "
@@ -23,13 +23,13 @@ enum FileRole: String {
 
     func name(_ subject: some StringProtocol) -> String { rawValue + subject }
 
-    /// The rest of the file's name; nil if it has another role.
+    /// Returns the file's name without this prefix, or nil if it has another role.
     func subject(of file: SourceFile) -> String? {
         file.name.hasPrefix(rawValue) ? String(file.name.dropFirst(rawValue.count)) : nil
     }
 }
 
-/// What a `ProgramRecord` knows besides the versions of files. It is stored like a file without a path or a hash.
+/// A fact that a `ProgramRecord` keeps in addition to file versions. It is stored like a file without a path or a hash.
 enum Remark: String {
     /// The program writes the file of this name.
     case written = "(written) "
@@ -69,7 +69,7 @@ extension SourceFile {
     /// Whether all variants of a script mean the same file by its name.
     var isShared: Bool { option == nil && !isRemote }
 
-    /// Whether it is deleted, and the text is the end of its path. A plan's relative path is completed only if it exists.
+    /// Whether the file is deleted and its path ends with `text`. A plan's relative path is made absolute only if it exists.
     func wasNamed(by text: String) -> Bool {
         let tail = text.split(separator: "/").drop { $0 == "." || $0 == ".." }.joined(separator: "/")
         return text.contains("/") && fullPath.hasSuffix("/" + tail) && PathKind(at: fullPath) == nil
@@ -95,7 +95,7 @@ extension ProgramRecord {
 
     var hasRemoteFiles: Bool { files.contains(where: \.isRemote) }
 
-    /// Where `settings` has an option. One such as `weights` has a prefix there.
+    /// Returns an option's key in `settings`. An option whose name is reserved, such as `weights`, has a prefix there.
     func key(ofOption option: String) -> String {
         settings["option \(option)"] == nil ? option : "option \(option)"
     }

@@ -1,17 +1,17 @@
 import Records
 
-/// What the stored videos say about two versions of a custom model.
+/// Looks up stored videos, to test whether two versions of a custom model generate the same ones.
 package protocol VideoEvidence: Sendable {
     func videoCount(of record: ProgramRecord) throws -> Int
-    /// A sample that both have made, with clearly different videos.
+    /// Returns a sample for which the two versions made clearly different videos, or nil if there is none.
     func differingSample(_ one: ProgramRecord, _ other: ProgramRecord) throws -> String?
 }
 
-/// Decides what `--keep-videos` keeps for one variant.
+/// Decides which stored videos of one variant `--keep-videos` keeps after the model's files were edited.
 struct KeptVideos {
-    /// With the edits that the flag declares.
+    /// The comparison, with the edits that the flag declares harmless.
     private(set) var comparison: ProgramComparison
-    /// nil if the flag changes nothing.
+    /// The record whose videos are kept, or nil if the flag changes nothing.
     private(set) var record: ProgramRecord?
     /// Why the edits cannot be harmless.
     private(set) var objection: String?
@@ -19,7 +19,7 @@ struct KeptVideos {
     /// - Parameters:
     ///   - own: the record that the variant would go on with without the flag.
     ///   - versions: the variant's records, the latest first.
-    ///   - ofScript: those of all variants.
+    ///   - ofScript: the records of all variants of the script.
     init(
         _ before: ProgramComparison, own: ProgramRecord?, versions: [ProgramRecord],
         ofScript: [ProgramRecord],
@@ -28,7 +28,8 @@ struct KeptVideos {
         comparison = before
         var others = versions.filter { $0.key != own?.key }
         if let own {
-            // Its own results give way only if they are those of a trial, or of a command that was stopped.
+            // The variant's own record is replaced only by one with more videos, or if its command was stopped before the first
+            // video.
             let count = try evidence.videoCount(of: own)
             others = try others.filter {
                 try evidence.videoCount(of: $0) > count || count == 0 && !own.hasEnded
@@ -53,7 +54,8 @@ struct KeptVideos {
         }
     }
 
-    /// Without a trial, only the last edit of a file is covered, even if this variant has not run since an earlier one.
+    /// Declares the edits since `origin` harmless. If the present files have no record yet (`isTried` is false), only the last
+    /// edit of each shared file is covered, even if this variant has not run since an earlier one.
     private static func declaringEdits(
         since origin: ProgramRecord, isTried: Bool, ofScript: [ProgramRecord], _ before: ProgramComparison
     ) -> ProgramComparison {
@@ -76,7 +78,7 @@ struct KeptVideos {
         return after
     }
 
-    /// What all versions of a variant have in common.
+    /// Returns the settings that all versions of a variant share: paths replace file hashes, and remote weights are left out.
     private static func settingsWithoutContents(of record: ProgramRecord) -> [String: String] {
         var settings = record.settings
         if record.hasRemoteFiles { settings["weights"] = nil }

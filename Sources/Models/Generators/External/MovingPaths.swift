@@ -2,13 +2,14 @@ import Files
 import Foundation
 import Hashing
 
-/// Paths that a program does not name but finds, so that it reads another file although the old one is unchanged.
+/// Recognises files that a program finds instead of naming them, such as the latest checkpoint in a folder or the newest commit
+/// in the Hub's cache. The program may later read another file, although the old one is unchanged.
 enum MovingPaths {
     /// A path such as `runs/step_200/model.pt`, split at one of its components.
     struct Numbered {
         let folder: String
         let entry: String
-        /// Empty, or beginning with a slash.
+        /// The path after the numbered component. It is empty or begins with a slash.
         let rest: String
 
         /// - Parameter depth: the number of components after the numbered one.
@@ -19,7 +20,7 @@ enum MovingPaths {
             rest = String(path.dropFirst(head.count))
         }
 
-        /// `step_#`
+        /// The entry with `#` for each number, such as `step_#`.
         var pattern: String { Self.pattern(of: entry) }
 
         static func pattern(of name: String) -> String {
@@ -64,7 +65,8 @@ enum MovingPaths {
         let role: FileRole
     }
 
-    /// nil unless the program has listed a folder, and has read only the last entry by number or by date.
+    /// Returns how the program chose a file, or nil unless it listed a folder and read only the last entry by number or by
+    /// date.
     static func choice(of path: String, in usage: WorkerUsage) -> Choice? {
         guard let reads = usage.reads else { return nil }
         let splits = (0..<min(3, path.count { $0 == "/" } - 1)).map { Numbered(path, depth: $0) }

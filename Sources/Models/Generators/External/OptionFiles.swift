@@ -4,12 +4,12 @@ import Hashing
 
 /// The files and folders that the options of a custom generator or metric name.
 ///
-/// In a new key, a file stands by its SHA-256, and a folder by its path as seen from the program. What counts of a folder is
-/// in the key's `ProgramRecord`.
+/// In a new key, a file is represented by its SHA-256, and a folder by its path relative to the program. The files in a folder
+/// that matter are listed in the key's `ProgramRecord`.
 package struct OptionFiles: Sendable {
     /// The values of all options as text, as a new key has them.
     private(set) var settings: [String: String] = [:]
-    /// The text of those that name files.
+    /// The values of the options that name existing files or folders.
     package private(set) var paths: [String: String] = [:]
     /// SHA-256 of each file that an option names, by its full path.
     package private(set) var hashes: [String: String] = [:]
@@ -18,7 +18,7 @@ package struct OptionFiles: Sendable {
     /// The full paths that the program says it writes to.
     private(set) var outputs: [String] = []
 
-    /// Such a file may name the files beside it, so its path counts too.
+    /// The extensions of configuration files. These may name the files next to them, so their paths count too.
     static let settingEndings: Set = ["json", "yaml", "yml", "toml"]
 
     /// - Throws: `WorkerError.unusable` for a file that cannot be read.
@@ -38,7 +38,7 @@ package struct OptionFiles: Sendable {
         }
     }
 
-    /// Full paths, by option.
+    /// The full path of each option that names a folder.
     var folders: [String: String] { paths.mapValues(Self.full).filter { PathKind(at: $0.value) == .folder } }
 
     /// The present state of the files, which every write changes.

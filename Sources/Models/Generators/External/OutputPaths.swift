@@ -36,7 +36,7 @@ package final class OutputPaths: @unchecked Sendable {
         }
     }
 
-    /// Waits for the batches that were open beside one that has ended, and tells whether any of them has named a path.
+    /// Waits for the batches that overlapped with a finished one, and returns whether any of them named the same path.
     package func isShared(_ path: String, besides batch: Batch) -> Bool {
         condition.withLock {
             while batch.concurrent.contains(where: { $0.paths == nil }) { condition.wait() }

@@ -17,7 +17,7 @@ enum Placement: Comparable {
 }
 
 extension SourceTree {
-    /// Equal for the variants of a command that have the same script, and the same paths in their options.
+    /// The full paths of the script and of the options' files. They are equal for variants that differ only in other options.
     var paths: [String] { [script.fullPath] + optionValues.map(\.fullPath) }
 
     func placement(of record: ProgramRecord) -> Placement {
@@ -41,7 +41,7 @@ extension SourceTree {
         return Self.resolved(path.parentFolder) == Self.resolved(script.fullPath.parentFolder)
     }
 
-    /// - Parameter values: what the record has for one option; empty if it is of an earlier version.
+    /// - Parameter values: the record's entries for one option. A record of an earlier version has none.
     private func placement(ofOption values: [SourceFile]) -> Placement {
         guard let value = values.first, !values.contains(where: isAtSamePlace) else { return .same }
         let places = [value.fullPath, fullPath(of: value.path)]

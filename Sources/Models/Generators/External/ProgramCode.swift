@@ -2,37 +2,37 @@ import Files
 import Records
 import Synchronization
 
-/// The code that one variant of a custom model, or one custom metric, runs with in this command. It collects what the processes
-/// read, and compares that with what the keys were made from. For any thread.
+/// Tracks the files that one variant of a custom model, or one custom metric, uses in this command. It collects what the
+/// processes read, and checks that against the files from which the keys of its results were made. It is thread-safe.
 package final class ProgramCode: Sendable {
-    /// What goes into the keys.
+    /// The settings that go into the keys, together with `revision`.
     package let settings: [String: String]
     package let revision: String
-    /// `ProgramRecord.key`
+    /// The value of `ProgramRecord.key`.
     package let key: String
     package let decision: Decision
     /// The paths of deleted files that its stored results were made with.
     package var missingFiles: [String] { missing.map(\.path) }
 
-    /// Why it goes on with stored results, or does not.
+    /// The reasons why stored results are reused, or are not.
     package struct Decision: Sendable {
         var hasResults = false
         /// The files that were edited since the last results, without that being declared harmless.
         package var editedFiles: [SourceFile] = []
-        /// What its description has changed in, such as the version.
+        /// The fields of its description that have changed, such as the version.
         package var otherChanges: [String] = []
         /// Whether it has no results, but a model with the same files at other paths has.
         package var hasTwin = false
-        /// Whether it goes on with those results, by the user's word.
+        /// Whether it reuses the results of that model, because the user asked for it.
         package var keepsOtherPaths = false
         /// Why `--keep-videos` cannot be right.
         package var objection: String?
     }
 
-    /// What has to be in the database before any result is.
+    /// The information that must be written to the database before any result is.
     package struct Facts: Sendable, Equatable {
         package var record: ProgramRecord
-        /// Versions by name.
+        /// The version of each Python package, by name.
         package var packages: [String: String] = [:]
     }
 
@@ -91,7 +91,7 @@ package final class ProgramCode: Sendable {
     /// Whether its processes report what they read.
     package var seesReads: Bool { tree.seesReads }
 
-    /// Whether one has done so for the stored results. Earlier versions recorded only code.
+    /// Whether a process has reported its reads for the stored results. Earlier versions recorded only code.
     package var knowsReads: Bool { record.has(.readsSeen) }
 
     /// Whether some database had results with these keys when the command began.
@@ -201,7 +201,7 @@ package final class ProgramCode: Sendable {
 
     /// Marks a file that any variant writes.
     ///
-    /// - Returns: what it was made from, which a variant that finds it filled does not read.
+    /// - Returns: the files that such a cache was made from. A variant that finds the cache filled does not read them itself.
     private func addIfCache(_ path: String, isFilled: Bool, to state: inout State) -> [SourceFile] {
         let name = tree.name(of: path)
         let isKnown = state.facts.record.has(.written, about: name)
@@ -214,8 +214,8 @@ package final class ProgramCode: Sendable {
         return isOnlyRead && isFilled && !hasSources ? history.sources(ofCache: name, tree) : []
     }
 
-    /// A folder that an option names counts as a whole if it was given to another program. So does one that seems unused, which
-    /// an unknown library may have read, unless it has as many files as a dataset.
+    /// Records all files of a folder that an option names, if the folder was passed to another program. It does the same for a
+    /// folder that seems unused, since an unknown library may have read it, unless it has as many files as a dataset.
     private func addUnseenFolders(of usage: WorkerUsage, to state: inout State) {
         guard let reads = usage.reads, !state.facts.record.has(.readsSeen) else { return }
         state.facts.record.files.insert(Remark.readsSeen.about())
@@ -284,7 +284,7 @@ package final class ProgramCode: Sendable {
         }
     }
 
-    /// One of the files in the description that is no longer what it was.
+    /// Returns a file from the worker's description that has changed since, if any.
     ///
     /// - Parameter isStarting: Python reads its code once, but the folders of options may be read for every request.
     func changedListedFile(isStarting: Bool) -> SourceFile? {

@@ -3,7 +3,7 @@ import Foundation
 import Hashing
 import Records
 
-/// Compares the files of records with those on the disk.
+/// Compares the files in stored `ProgramRecord`s with those on disk, allowing for edits that were declared harmless.
 struct ProgramComparison {
     let tree: SourceTree
     var edits: Set<HarmlessEdit>
@@ -13,13 +13,15 @@ struct ProgramComparison {
         /// The hashes that results were made with.
         var versions: Set<String>
         var present: SourceFile
-        /// Whether it is gone, and the program is not known to run without it. Such a file makes no other model.
+        /// Whether the file is gone, and the program is not known to run without it. Such a deletion does not make it a
+        /// different model.
         var isMissing: Bool
 
         var isUnchanged: Bool { versions.contains(present.sha256) }
     }
 
-    /// Shards may have loaded one module from two places, so a name can have an entry for each.
+    /// Pairs each file of a record with its present state. Shards may have loaded one module from two places, so a name can
+    /// have two entries.
     func entries(of record: ProgramRecord) -> [Entry] {
         let groups = (record.inputs + absentFiles(in: record)).grouped(by: \.name)
         let entries = groups.flatMap { versions in
@@ -61,8 +63,8 @@ struct ProgramComparison {
         return names.contains { ($0 as NSString).pathExtension == ending && !known.contains($0) }
     }
 
-    /// Whether the record of another results folder is of this model. Nobody has said so, so it takes the same paths, and every
-    /// file with its hash.
+    /// Whether a record from another results folder belongs to this model. The user has not said so, so it must have the same
+    /// paths, and every file must be present with its hash.
     func confirms(neighbour record: ProgramRecord) -> Bool {
         tree.placement(of: record) == .same && changes(since: record).isEmpty
             && !entries(of: record).contains(where: \.isMissing)
@@ -92,14 +94,14 @@ struct ProgramComparison {
         return changed.uniqued(by: \.present.name)
     }
 
-    /// The same without the files that differ between the variants of a script.
+    /// Returns `changes(since:)` without the files that differ between the variants of a script.
     func sharedChanges(since record: ProgramRecord) -> [Entry] {
         var shared = record
         shared.files = record.files.filter(\.isShared)
         return changes(since: shared).filter(\.present.isShared)
     }
 
-    /// The record that the present files go on with. One that has seen exactly these files comes first.
+    /// Returns the record whose results the present files can continue. One that has seen exactly these files is preferred.
     ///
     /// - Parameter records: the latest first.
     func match(among records: [ProgramRecord]) -> ProgramRecord? {

@@ -4,15 +4,15 @@ import Hashing
 import Records
 import Synchronization
 
-/// Decides which stored results the present files of a custom model or metric have made.
+/// Decides which stored results of a custom model or metric are still valid for its present files.
 ///
 /// A record applies if its paths are the present ones or have moved there, and every file in it is unchanged or has had only
 /// harmless edits. Otherwise the code gets a new revision, and with it other keys.
 package final class ProgramHistory: Sendable {
-    /// What decides a program's results, apart from its code.
+    /// The settings that determine a program's results, apart from its code.
     package struct Settings: Sendable {
         package var values: [String: String]
-        /// Those that are options at their defaults. A harmless edit may have added them.
+        /// The keys of the options that are at their defaults. A harmless edit may have added them.
         package var defaults: Set<String> = []
         package var floatRange: FloatRange?
 
@@ -29,7 +29,7 @@ package final class ProgramHistory: Sendable {
         }
     }
 
-    /// The latest first.
+    /// The stored records, the latest first.
     private let records: [ProgramRecord]
     /// The records of this command's variants that write files, by their keys.
     private let runningWriters = Mutex<[String: ProgramRecord]>([:])
@@ -40,13 +40,13 @@ package final class ProgramHistory: Sendable {
     private let storedEdits: Set<HarmlessEdit>
     private let evidence: (any VideoEvidence)?
     private let readNeighbours: @Sendable () -> [ProgramRecord]
-    /// Read when the first variant has no record of its own. The latest first.
+    /// The records of other results folders, the latest first. They are read when a variant first has no record of its own.
     private let neighbourRecords = Mutex<[ProgramRecord]?>(nil)
     private let now = Date().timeIntervalSince1970
 
     /// - Parameters:
-    ///   - records: of all databases whose results may be mixed.
-    ///   - evidence: only if the user says that the edits since the last results are harmless.
+    ///   - records: the records of all databases whose results may be mixed.
+    ///   - evidence: the stored videos, given only with `--keep-videos`.
     ///   - acceptsOtherPaths: whether the user says that the records are of the present models, wherever those were.
     ///   - neighbours: reads the records of other results folders. These are never united with the others, because two folders
     ///     may have given the same revision to different files.
@@ -66,11 +66,11 @@ package final class ProgramHistory: Sendable {
         self.evidence = evidence
     }
 
-    /// The stored ones, and those that this command has declared.
+    /// The stored harmless edits, and those that this command has declared.
     package var harmlessEdits: Set<HarmlessEdit> { edits.withLock { $0 } }
 
-    /// What a program is asked when it describes itself: where the recorded modules are, and which files the `weights` of
-    /// earlier versions stand for.
+    /// The environment variables that ask a program, when it describes itself, where the recorded modules are and which files
+    /// the `weights` of earlier versions stand for.
     var questions: [String: String] {
         let modules = Set(records.flatMap(\.files).compactMap(SourceTree.topLevelModule))
         let weights = records.filter { !$0.hasRemoteFiles }.compactMap { record in
@@ -92,10 +92,12 @@ package final class ProgramHistory: Sendable {
         records.lazy.compactMap { $0.cachedDescription(of: program) }.first
     }
 
-    /// A variable of the environment holds 128 kB.
+    /// A limit on the entries of a question, because an environment variable holds only 128 kB.
     private static let mostQuestions = 400
 
-    /// - Parameter makeSettings: gets the values of the options, with files as a key has them.
+    /// Finds the stored record that applies to a worker's present files, or makes a new one.
+    ///
+    /// - Parameter makeSettings: gets the values of the options, with files in the form that keys use.
     /// - Throws: the errors of the evidence.
     package func code(of worker: Worker, settings makeSettings: ([String: String]) -> Settings) throws
         -> ProgramCode
@@ -172,7 +174,7 @@ package final class ProgramHistory: Sendable {
         owners.withLock { $0[key, default: tree.paths] == tree.paths }
     }
 
-    /// A model that has records under its present paths is not one that has moved there.
+    /// Keeps the candidates whose paths are acceptable. A model that has records under its present paths has not moved there.
     private func atAcceptedPaths(_ candidates: [ProgramRecord], _ tree: SourceTree) -> [ProgramRecord] {
         let placements = candidates.map(tree.placement(of:))
         let isKnownHere = zip(candidates, placements).contains { $0.script != nil && $1 == .same }
@@ -227,7 +229,7 @@ package final class ProgramHistory: Sendable {
         return known.filter { tree.isWritten(name, by: $0) }
     }
 
-    /// What a cache may have been made from: the unchanged inputs of the variants that are known to write it.
+    /// Returns the files that a cache may have been made from: the unchanged inputs of the variants that are known to write it.
     func sources(ofCache name: String, _ tree: SourceTree) -> [SourceFile] {
         let comparison = ProgramComparison(tree: tree, edits: storedEdits)
         let writers = writers(of: name, tree).filter { comparison.sharedChanges(since: $0).isEmpty }

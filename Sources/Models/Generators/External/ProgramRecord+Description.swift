@@ -2,13 +2,15 @@ import Files
 import Hashing
 import Records
 
-// A program may need its checkpoint even to describe itself. To keep the results of a deleted one, its description is cached.
+// Caches a program's description. A program may need its checkpoint even to describe itself, and its results should stay usable
+// after the checkpoint is deleted.
 extension ProgramRecord {
     func cacheDescription(of worker: Worker) throws {
         _ = try FileDigests.current.fact(stamp(for: worker.program)) { worker.description }
     }
 
-    /// nil unless the program has the options of this record, and a file that it has read no longer exists.
+    /// Returns the cached description, or nil unless the program has this record's options and a file that it read no longer
+    /// exists.
     func cachedDescription(of program: WorkerProgram) -> WorkerDescription? {
         struct NotCached: Error {}
         let hasSamePaths = program.given.allSatisfy { name, value in
@@ -23,7 +25,8 @@ extension ProgramRecord {
         }
     }
 
-    /// A description may depend on the options. They count as written, because it decides their types.
+    /// Returns the cache key. It includes the options, on which a description may depend, as written, since the description
+    /// decides their types.
     private func stamp(for program: WorkerProgram) -> FileStamp {
         let withoutPaths = program.given.filter { values(ofOption: $0.key).isEmpty }
         let options = withoutPaths.map { name, value in "\(name)=\(program.spellings[name] ?? value.text)" }

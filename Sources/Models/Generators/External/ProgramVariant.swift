@@ -1,9 +1,10 @@
 import Records
 
-/// Recognises the records of one variant, whatever has become of its files.
+/// Recognises the stored records of one variant of a custom model by its settings, even if its files were edited, moved or
+/// deleted.
 struct ProgramVariant: Sendable {
     let settings: ProgramHistory.Settings
-    /// With the folders of `OptionFiles.earlierSettings`.
+    /// The settings with folders identified as earlier versions did; see `OptionFiles.earlierSettings`.
     let earlier: ProgramHistory.Settings
     let description: WorkerDescription
     let tree: SourceTree
@@ -48,7 +49,7 @@ struct ProgramVariant: Sendable {
         Remark.weightsChoice.about(weightsOptions.map { values[$0] ?? "" }.joined(separator: " "))
     }
 
-    /// What a record that the variant goes on with must remember, because its key names the weights differently.
+    /// Returns the remarks to add to a reused record whose key names the weights differently.
     func remarks(for record: ProgramRecord) -> [SourceFile] {
         var remarks = tree.remote.areAccepted(by: record) ? [] : [tree.remote.remark]
         let choice = weightsChoice(in: settings.values)
@@ -56,7 +57,8 @@ struct ProgramVariant: Sendable {
         return remarks
     }
 
-    /// What the program describes differently than for the record; nil if the user's options differ too.
+    /// Returns the fields that the program now describes differently than for the record, or nil if the user's options differ
+    /// too.
     func declaredChanges(since record: ProgramRecord) -> [String]? {
         guard hasSamePlaces(as: record) else { return nil }
         let keys = differingSettings(of: record).sorted()
@@ -102,7 +104,7 @@ struct ProgramVariant: Sendable {
         return !contents.isEmpty && contents.allSatisfy { $0.option == option && !$0.isValueOfOption }
     }
 
-    /// With the record's name for the weights, if their files are compared instead.
+    /// Returns `values` with the record's name for the weights, if their files are compared instead of that name.
     func withWeights(of record: ProgramRecord, _ values: [String: String]) -> [String: String] {
         guard let stored = record.settings["weights"], tree.remote.decide(on: record) else { return values }
         return values.merging(["weights": stored]) { $1 }

@@ -5,10 +5,10 @@ import Records
 /// The program states their hashes, so they need not be downloaded. Records have them like any other file, and the `weights` in
 /// a key are then only a name.
 struct RemoteFiles: Sendable {
-    /// nil if the program has none, or cannot list them now.
+    /// The files, or nil if the program has none or cannot list them now.
     let files: Set<SourceFile>?
     private let weights: String
-    /// `WorkerDescription.storedRemoteFiles`
+    /// The value of `WorkerDescription.storedRemoteFiles`.
     let stored: [String: [String: String]]
 
     init(_ description: WorkerDescription) {

@@ -3,10 +3,11 @@ import Foundation
 import Hashing
 import Records
 
-/// A program's files as they are on the disk now. It gives them the names under which they are found again.
+/// The files of a custom model or metric as they are on disk now: its script, its modules, and the files that its options name.
+/// It gives each file the name under which a later command finds it again.
 struct SourceTree: Sendable {
     let script: SourceFile
-    /// The hash of the script's file, which that of a bundled adapter in `script` is not.
+    /// The real hash of the script's file. For a bundled adapter, `script` may have another one.
     let scriptContents: String
     /// The files that it had loaded when it described itself, and those that it lists. If its reads cannot be seen, also
     /// all files in the folders that its options name.
@@ -16,15 +17,15 @@ struct SourceTree: Sendable {
     let remote: RemoteFiles
     let variables: Variables
     let options: OptionFiles
-    /// The files and folders that they name.
+    /// The files and folders that the options name.
     private(set) var optionValues: [SourceFile] = []
     /// The names of the files that it lists, which count even if it writes them.
     private(set) var declared: Set<String> = []
     let seesReads: Bool
-    /// Python resolves links to the script before it looks for modules beside it.
+    /// The folder to which paths are relative. Python resolves links to the script before it looks for modules next to it.
     private let folder: String
     private let realScript: String
-    /// `WorkerDescription.locations`
+    /// The value of `WorkerDescription.locations`.
     private let locations: [String: String]
     private var byName: [String: SourceFile] = [:]
     private var byPath: [String: SourceFile] = [:]
@@ -108,21 +109,21 @@ struct SourceTree: Sendable {
 
     static func `is`(_ path: String, within place: String) -> Bool { (path + "/").hasPrefix(place + "/") }
 
-    /// An output folder that holds the whole project, such as `.`, says nothing about a file.
+    /// Whether a file is in an output folder. One that holds the whole project, such as `.`, does not count.
     func isOutput(_ fullPath: String) -> Bool {
         let folders = options.outputs.filter { !Self.is(folder, within: $0) }
         return folders.contains { Self.is(fullPath, within: $0) }
     }
 
-    /// As it was when the program described itself, if that has named it. nil for the script, and for a file that does not
-    /// exist here, such as one inside a container.
+    /// Returns a file's entry, with the hash that it had when the program described itself if it was named then. Returns nil
+    /// for the script, and for a file that does not exist here, such as one inside a container.
     func file(at fullPath: String) -> SourceFile? {
         if let known = byPath[fullPath] { return known }
         guard OptionFiles.isRegular(fullPath), Self.resolved(fullPath) != realScript else { return nil }
         return entry(at: fullPath)
     }
 
-    /// The same for a file that a process has read or looked for.
+    /// Returns the entry of a file that a process has read or looked for, named by how the process found it.
     func file(at fullPath: String, in usage: WorkerUsage) -> SourceFile? {
         if usage.files[fullPath] == SourceFile.absent { return entry(at: fullPath) }
         guard var file = file(at: fullPath) else { return nil }
@@ -145,7 +146,7 @@ struct SourceTree: Sendable {
         return file
     }
 
-    /// As with `ckpt: runs/step_200` or `step: 200`.
+    /// Whether an option selects the numbered entry, as with `ckpt: runs/step_200` or `step: 200`.
     private func isChosenByOption(_ choice: MovingPaths.Numbered) -> Bool {
         let numbers = choice.entry.split { !$0.isNumber }.compactMap { Int($0) }
         return (Array(options.settings.values) + options.paths.values).contains { text in
@@ -190,7 +191,7 @@ struct SourceTree: Sendable {
         return location.parentFolder + "/" + former.split(separator: "/").suffix(depth).joined(separator: "/")
     }
 
-    /// What has become of a recorded file. A module is what its name leads to today, which may be another checkout.
+    /// Returns the present state of a recorded file. A module is looked up by its name, which may now lead to another checkout.
     func present(_ recorded: SourceFile) -> SourceFile {
         if let known = byName[recorded.name] { return known }
         if recorded.isRemote { return recorded.with(sha256: SourceFile.absent) }
@@ -224,7 +225,7 @@ struct SourceTree: Sendable {
         return MovingPaths.Snapshot(place)?.newest ?? place
     }
 
-    /// The name for this code if no results have one yet. It does not depend on where the files are.
+    /// The revision for this code if no stored results have one yet. It does not depend on where the files are.
     var revision: String {
         let imported = listed + later
         return imported.isEmpty ? script.sha256 : Self.digest(of: [script] + imported)

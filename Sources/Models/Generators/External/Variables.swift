@@ -10,7 +10,7 @@ struct Variables: Sendable {
     /// The folder that the program's files move with.
     private let folder: String
 
-    /// These differ between jobs, ranks, devices and machines without making another model. `*` stands for any beginning or ending.
+    /// Variables that differ between jobs, ranks, devices and machines without changing the model. `*` is a wildcard.
     private static let ofMachines = [
         "SLURM*", "SBATCH_*", "PBS_*", "LSB_*", "SGE_*", "JOB_ID", "JOB_NAME", "KUBERNETES_*",
         "RANK", "LOCAL_RANK", "GLOBAL_RANK", "NODE_RANK", "GROUP_RANK", "ROLE_RANK", "*WORLD_SIZE", "NNODES",
@@ -31,15 +31,16 @@ struct Variables: Sendable {
         self.folder = folder
     }
 
-    /// Those that count among the ones that a process has read, and the declared ones.
+    /// Returns entries for the relevant variables among those that a process has read, and for the declared ones.
     func entries(read names: [String]) -> [SourceFile] {
         (names.filter(counts) + declared).uniqued().map(entry)
     }
 
-    /// What results are taken to have read that were stored before variables were recorded.
+    /// The variables that results are assumed to have read if they were stored before variables were recorded.
     var presumed: [SourceFile] { entries(read: likely) }
 
-    /// The variable with its present value. One that is not set has a hash too, because it is no deleted file.
+    /// Returns an entry with the hash of a variable's present value. An unset variable has a hash too, so that it is not taken
+    /// for a deleted file.
     func entry(_ name: String) -> SourceFile {
         var value = ProcessInfo.processInfo.environment[name].map { "=" + $0 } ?? ""
         // A path into the project moves with it.

@@ -3,11 +3,11 @@ import Hashing
 import Synchronization
 import Tensor
 
-/// What a process has used so far. Only `serve` reports it.
+/// The files, modules, packages and options that a worker process has used so far. Only the Python helper `serve` reports them.
 package struct WorkerUsage: Sendable, Hashable, Codable {
-    /// Full paths.
+    /// Details of the process's file accesses. All paths are full paths.
     struct Reads: Sendable, Hashable, Codable {
-        /// Like `files`, but changed during the request, most likely by native code of the program.
+        /// Files in the form of `files` that changed during the request, most likely through the program's native code.
         var fresh: [String: String]
         var written: [String]
         /// The files that the user's code has read after asking whether they exist.
@@ -28,7 +28,7 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         }
     }
 
-    /// nil from the `serve` of earlier versions.
+    /// The details, or nil from the `serve` of earlier versions.
     var reads: Reads?
     /// The files as they were read, by their full paths: a SHA-256, the stamp of a large one, or nothing for an absent one.
     var files: [String: String] = [:]
@@ -47,7 +47,7 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         case reads, files, modules, locations, packages, options, variableHashes
     }
 
-    /// Stands in `options` if it has copied them, or gone through them.
+    /// The entry of `options` that means all of them, because the program has copied them or iterated over them.
     static let allOptions = "*"
 
     init() {}
@@ -67,7 +67,7 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
 }
 
 extension Worker {
-    /// A line of the worker after its description.
+    /// A line that the worker writes after its description: progress, a log message, or an answer.
     struct Message: Decodable {
         var id: Int?
         /// Share of the work that is done, 0 to 1.
@@ -76,7 +76,7 @@ extension Worker {
         var error: String?
         /// Where in the script the error was raised, such as `model.py, line 12`. Its traceback is in the log.
         var location: String?
-        /// Where the video is; what lies at the requested place if there is none.
+        /// The path of the video. If it is nil, the video is at the requested path.
         var video: String?
         var copiedFrom: String?
         var fps: Double?
@@ -96,8 +96,9 @@ extension Worker {
         }
     }
 
+    /// One job for a worker, such as generating or scoring a video.
     package struct Request {
-        /// Equal for the requests that one bad input would spoil, such as all seeds of a sample.
+        /// A key that is equal for the requests that one bad input would spoil, such as all seeds of a sample.
         var sample: String
         /// Prepares the files of the request and returns its fields. It is called for every attempt.
         var fields: () throws -> any Encodable
@@ -110,7 +111,7 @@ extension Worker {
         }
     }
 
-    /// What came back for one request.
+    /// The worker's answer to one request.
     package struct Answer: Sendable {
         package var video: String?
         /// The file that the script has written, if `serve` has copied it before the next request of the batch.
@@ -121,11 +122,11 @@ extension Worker {
         package var usage: WorkerUsage
     }
 
-    /// What came back for requests that were sent together.
+    /// The answers and timings of requests that were sent together.
     package struct Reply {
         /// An answer, or the reason for none, by the position of the request.
         package var answers: [Int: Result<Answer, WorkerError>] = [:]
-        /// What has kept the other requests from being tried, such as an interruption.
+        /// The error that kept the other requests from being tried, such as an interruption.
         package var failure: (any Error)?
         /// Seconds for starting the process, and until it said that it has loaded its model.
         package var loading = 0.0
@@ -179,11 +180,12 @@ private struct Exchange {
     var reply = Worker.Reply()
     /// The requests that have failed in a process that may have been broken.
     private var repeated: Set<Int> = []
-    /// Only once, because a script may touch its files itself.
+    /// Whether the process was already replaced because an option's file was touched. That happens only once, since a script
+    /// may touch its files itself.
     private var hasDistrustedFiles = false
     /// The positions of the requests that the process has now, by their ids.
     private var pending: [Int: Int] = [:]
-    /// Since when time has not been counted.
+    /// The start of the time that has not been counted yet.
     private var mark = ContinuousClock.now
 
     init(worker: Worker, requests: [Worker.Request]) {

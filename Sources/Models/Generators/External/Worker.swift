@@ -5,16 +5,16 @@ import Records
 import Synchronization
 import Tensor
 
-/// A worker that is started when it is first needed, and again after it has failed.
+/// Runs the program of a custom model or metric as a child process. It is started when first needed, and again after a failure.
 ///
-/// `docs/reference/workers.md` describes the protocol. For one thread at a time.
+/// `docs/reference/workers.md` describes the protocol. Only one thread may use a worker at a time.
 package final class Worker: @unchecked Sendable {
     package let program: WorkerProgram
-    /// What the program told of itself.
+    /// The program's description of itself.
     package let description: WorkerDescription
     package let options: [String: OptionValue]
     package let optionFiles: OptionFiles
-    /// The code that its results are stored under. Whoever knows the rest of the key sets it before the first request.
+    /// The code that its results are stored under. The caller that knows the rest of the key sets it before the first request.
     package var code: ProgramCode?
     /// Seconds that it may be silent while it has a request.
     package var timeLimit: Double
@@ -49,18 +49,19 @@ package final class Worker: @unchecked Sendable {
     /// The options that its processes were seen to read only once. Variants with one description share them.
     final class StartOptions: Sendable { let names = Mutex<Set<String>>([]) }
 
-    /// The threads that talk to workers do not inherit them, and would hash a checkpoint again.
+    /// The cached file hashes. The threads that talk to workers do not inherit them, and would otherwise hash a checkpoint
+    /// again.
     let digests = FileDigests.current
     var session: Session?
     let startOptions: StartOptions
 
     private static let patience = 5.0
-    /// Seconds to import libraries, whatever a video may take.
+    /// The least time, in seconds, that a process gets to import its libraries and describe itself.
     private static let startLimit = 600.0
 
     /// Starts the program and reads its description.
     ///
-    /// - Parameter history: has the modules to ask it about.
+    /// - Parameter history: supplies the recorded modules and weights that the program is asked about.
     /// - Throws: `WorkerError`.
     package init(_ program: WorkerProgram, timeLimit: Double, history: ProgramHistory) throws {
         let question = history.questions
@@ -90,7 +91,7 @@ package final class Worker: @unchecked Sendable {
         }
     }
 
-    /// The same program with other options, without starting it to read its description again.
+    /// Creates a worker for the same program with other options, without starting it to read its description again.
     ///
     /// - Returns: nil unless `program` differs from that of `other` only in options that need no restart.
     /// - Throws: `WorkerError.option`.
@@ -142,14 +143,14 @@ package final class Worker: @unchecked Sendable {
         environment = other.environment
     }
 
-    /// What a process has in memory. Workers that agree in it can use the same process.
+    /// Identifies the model that a process has in memory. Workers with equal values can use the same process.
     package struct Model: Sendable, Hashable {
         var path: String
         var sha256: String
         var options: [String: OptionValue]
     }
 
-    /// It gains options when a process turns out to read them only once.
+    /// The model that this worker needs. It gains options when a process turns out to read them only once.
     package var model: Model { model(with: options) }
 
     func model(with options: [String: OptionValue]) -> Model {
@@ -299,7 +300,7 @@ package final class Worker: @unchecked Sendable {
     }()
 }
 
-/// Takes what a program prints before it has a log.
+/// A temporary file for a program's standard error before it has a log.
 private struct Scratch: ~Copyable {
     let file = FileManager.default.temporaryDirectory.appendingPathComponent("i2vbench-\(UUID().uuidString)")
         .path

@@ -1,7 +1,7 @@
 import Records
 
 extension WorkerDescription {
-    /// These mean something else in `--rows`.
+    /// The names that a component cannot have, because they mean something else in `--rows`.
     private static let reservedNames = ["", "full", "paper", "factorial"].map(Spelling.init)
 
     /// The declared components, or else the paper's three if it has all their flags.

@@ -1,15 +1,16 @@
 import Hashing
 import Records
 
-/// The first line of a worker: what it is. Fields that only generators or judges have are nil in others.
+/// The JSON line with which a worker describes itself when it starts: its name, options, files and outputs. Fields that only
+/// generators or only custom metrics (judges) have are nil in the others.
 package struct WorkerDescription: Sendable, Hashable, Codable {
     package struct Option: Sendable, Hashable, Codable {
         package enum Kind: String, Sendable, Codable { case integer, number, text, flag, table }
 
-        /// As it was declared; `kind` is the one that applies.
+        /// The declared type, if any. `kind` is the one that applies.
         private var type: Kind?
         package var `default`: OptionValue?
-        /// What the value may be; nil for anything of its type.
+        /// The allowed values, or nil for any value of its type.
         package var values: [OptionValue]?
         package var help: String?
         /// Whether it names a file or folder that the program writes to, whose contents therefore decide nothing.
@@ -29,9 +30,10 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
             }
         }
 
-        /// The value as keys have it.
+        /// Returns a value's text for the keys of results.
         func keyText(of value: OptionValue) -> String {
-            // Results under the keys `true` and `false` are those of a script that was given these words, which are both true.
+            // Stored results under `true` and `false` come from scripts that were given these words as text, which is true in
+            // both cases.
             guard type == nil, case .flag(let isOn) = value else { return value.text }
             return isOn ? "True" : "False"
         }
@@ -61,7 +63,7 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
 
     package struct Component: Sendable, Hashable, Codable {
         var name: String
-        /// A flag. Its default is the full model's value.
+        /// The flag that switches the component. Its default is the full model's value.
         var option: String
 
         private enum CodingKeys: String, CodingKey { case name, option }
@@ -70,12 +72,12 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var `protocol`: Int
     package var name: String
     package var version: OptionValue?
-    /// What tells its weights from others: a hash, a commit, a release.
+    /// An identifier of its weights, such as a hash, a commit or a release.
     package var weights: String?
     package var options: [String: Option]?
     /// The files that `weights` stands for, by their names: a SHA-256, or the full path of a copy.
     var remoteFiles: [String: String]?
-    /// The same for the stored values of `weights` that it was asked about.
+    /// The files of each stored value of `weights` that it was asked about, in the form of `remoteFiles`.
     var storedRemoteFiles: [String: [String: String]]?
     /// The options that only choose `weights`, such as a revision.
     var weightsOptions: [String]?
@@ -86,17 +88,17 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     /// Environment variables that count even if no read of them is seen, and patterns of those that never do.
     var variables: [String]?
     var ignoredVariables: [String]?
-    /// Those that it has read so far, or that its code names.
+    /// The environment variables that it has read so far, or that its code names.
     var likelyVariables: [String]?
     /// Paths of the user's Python modules that it has imported, by their names.
     var modules: [String: String]?
-    /// The same for those that it may import later, by the look of its code.
+    /// The paths of the modules that its code suggests it may import later, by their names.
     var laterModules: [String: String]?
     /// Where it would find the top-level modules that it was asked about; empty for one that it cannot find yet.
     var locations: [String: String]?
-    /// What the user should know before the first video, and readers of the report too.
+    /// Warnings to show before the first video, and in the report.
     package var warnings: [String]?
-    /// Most requests at once; nil for one.
+    /// The largest number of requests in one batch, or nil for one.
     package var batch: Int?
     /// The options that it reads only once, such as a checkpoint. It takes the others from each request. nil if it does not
     /// say; then any option may be read only once.
@@ -114,23 +116,23 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var frameStride: Double?
     /// How it brings an input image to the shape of its videos: `crop`, `stretch` or `pad`.
     package var imageFit: String?
-    /// Black and white of frames in floats.
+    /// The values of black and white in floating-point frames.
     package var valueRange: [Double]?
     /// The fields of a request that it cannot use: `prompt`, `negative_prompt`.
     package var ignores: [String]?
     /// The parts that an ablation can switch off, in the order in which it removes them.
     var components: [Component]?
 
-    /// What a judge's numbers can be.
+    /// The range of a judge's scores.
     package var range: [Double]?
     /// Whether higher or lower numbers are better: `higher`, `lower` or `neither`.
     package var direction: String?
     package var unit: String?
-    /// What a judge needs besides the video: `prompt`, `image`.
+    /// The inputs that a judge needs in addition to the video: `prompt`, `image`.
     package var needs: [String]?
     /// Number of frames, evenly spaced, that a judge wants as pictures; nil for the video's file alone.
     package var pictures: Int?
-    /// What a judge measures: `realism`, `input_image`, `motion` or `text`.
+    /// The metric family of a judge: `realism`, `input_image`, `motion` or `text`.
     package var family: String?
 
     private enum CodingKeys: String, CodingKey {
@@ -169,7 +171,7 @@ extension WorkerDescription {
         return known.keys.sorted().first { known[$0]?.aliases?.spelt(like: alias) != nil }
     }
 
-    /// In the option's type.
+    /// Returns an option's default, converted to the option's type.
     package func defaultValue(of name: String) -> OptionValue? {
         guard let option = options?[name], let value = option.default else { return nil }
         return option.accepted(value) ?? value

@@ -2,6 +2,7 @@ import Files
 import Records
 import Tensor
 
+/// An error of the program of a custom model or metric, or in the communication with it.
 package enum WorkerError: Error, Sendable, Equatable {
     /// The program does not start or does not describe itself.
     case unusable(path: String, expected: String, found: String, advice: String)
@@ -19,7 +20,7 @@ package enum WorkerError: Error, Sendable, Equatable {
     case unreadableVideo(worker: String, reason: String)
     /// Requests that were open at the same time were answered with this file.
     case sharedOutput(worker: String, path: String)
-    /// What the key was made from is no longer what a process would load.
+    /// A file or description has changed since the keys of the results were made from it.
     case changed(worker: String, what: String, advice: String)
     /// The answer holds no number, or one out of range.
     case wrongValue(worker: String, expected: String, found: String)
@@ -33,7 +34,7 @@ package enum WorkerError: Error, Sendable, Equatable {
         }
     }
 
-    /// A script's words as they are stored and shown. They may hold a secret or a whole tensor.
+    /// Shortens a script's message and masks its secrets before it is stored or shown. It may hold a key or a whole tensor.
     package static func excerpt(of text: String, length: Int = Limits.reasonLength) -> String {
         // Searching a megabyte would take long. The margin lets a secret that begins within the excerpt end.
         let searched = text.prefix(length + Limits.reasonLength)
@@ -49,7 +50,7 @@ package enum WorkerError: Error, Sendable, Equatable {
         }
     }
 
-    /// The same with the program's last words.
+    /// Returns the error with the last line that the program printed.
     func adding(_ line: String?) -> WorkerError {
         guard case .unusable(let path, let expected, let found, let advice) = self, let line else {
             return self

@@ -6,7 +6,7 @@ import Synchronization
 
 /// Appends what a worker prints to its log, with a mask in place of each secret.
 final class WorkerLog: Sendable {
-    /// The end of the pipe that becomes the worker's standard error. Whoever starts the worker closes it.
+    /// The end of the pipe that becomes the worker's standard error. The caller that starts the worker closes it.
     let input: Int32
     private let output: Int32
     private let file: Int32

@@ -29,10 +29,10 @@ package final class WorkerPool: Sendable {
             }
         }
 
-        /// nil until a video has been timed without loading.
+        /// The mean time per video. It is nil until a video has been timed without loading.
         package var secondsPerVideo: Double? { laterVideos > 0 ? laterSeconds / Double(laterVideos) : nil }
 
-        /// Of `firstSeconds`, those that the videos would have taken anyway.
+        /// The part of `firstSeconds` that generating the videos would have taken anyway.
         private var firstGenerating: Double {
             min(firstSeconds, Double(firstVideos) * (secondsPerVideo ?? 0))
         }
@@ -47,14 +47,14 @@ package final class WorkerPool: Sendable {
         var idleSince: ContinuousClock.Instant
     }
 
-    /// Those with a process that is not working on a request.
+    /// The slots that have an idle process.
     private let slots = Mutex<[Int: Slot]>([:])
 
     package let outputs = OutputPaths()
 
     package init() {}
 
-    /// What the process in a slot has loaded; nil if there is none.
+    /// Returns the model that a slot's process has loaded, or nil if it has no process.
     package func model(in slot: Int) -> Worker.Model? { slots.withLock { $0[slot]?.worker.model } }
 
     package func usage(of slot: Int) -> Usage { slots.withLock { $0[slot]?.usage } ?? Usage() }

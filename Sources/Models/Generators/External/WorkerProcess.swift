@@ -16,7 +16,8 @@ final class WorkerProcess {
     private var unread: [UInt8] = []
     private var hasEnded = false
 
-    /// Waits beside the worker until this process closes its end or dies. Then it ends the worker with all its descendants.
+    /// The guard: a shell script that starts the worker and waits until this process closes `life` or dies. Then it kills the
+    /// worker with all its descendants.
     ///
     /// The process group is not enough: torchrun gives each rank its own. So descendants are found by a variable that they
     /// inherit, which works after their parent has died, and by their parents, which works if they have dropped the variable.
@@ -50,7 +51,7 @@ final class WorkerProcess {
     ///   - command: the program and its arguments.
     ///   - environment: variables besides those of this process.
     ///   - log: file to which standard error is appended.
-    ///   - secrets: are masked in that file.
+    ///   - secrets: the texts to mask in that file.
     /// - Throws: `POSIXError`.
     init(_ command: [String], environment: [String: String], log: String, masking secrets: [String]) throws {
         let log = try WorkerLog(path: log, masking: secrets)
@@ -103,7 +104,7 @@ final class WorkerProcess {
 
     deinit { stop(patience: 0) }
 
-    /// Sends a line. One that the worker does not take, because it has ended, is noticed when its answer is awaited.
+    /// Sends a line. If the worker has ended, that is noticed when its answer is awaited.
     func send(_ line: Data) {
         var rest = [UInt8](line + [10])[...]
         while !rest.isEmpty {
@@ -116,7 +117,7 @@ final class WorkerProcess {
         }
     }
 
-    /// What came instead of a line.
+    /// The reason why no line arrived.
     enum Silence: Error { case ended, timedOut }
 
     /// Longest line that is read; a worker that writes its videos to standard output is stopped there.
@@ -145,7 +146,7 @@ final class WorkerProcess {
         }
     }
 
-    /// Leaves the status to be collected by `stop`.
+    /// Whether the process has exited. Its status is left for `stop` to collect.
     private var hasExited: Bool {
         var info = siginfo_t()
         return waitid(P_PID, id_t(pid), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_signo != 0
@@ -166,8 +167,8 @@ final class WorkerProcess {
         return count
     }
 
-    /// Closes the worker's input, at which an idle one leaves; after a moment presses its Ctrl-C, and after `patience` seconds
-    /// ends it.
+    /// Stops the worker. It closes the worker's input, which makes an idle one exit, sends SIGINT after a moment, and kills it
+    /// after `patience` seconds.
     ///
     /// - Returns: how it ended: `exit code 1`, `signal 9 (Killed)`.
     @discardableResult
@@ -207,6 +208,7 @@ final class WorkerProcess {
     }
 }
 
+/// An anonymous temporary file in which the worker's Python processes record what they read.
 private final class Journal {
     private let file = tmpfile()
 
@@ -214,6 +216,6 @@ private final class Journal {
 
     deinit { if let file { fclose(file) } }
 
-    /// Without one, the first Python process makes its own.
+    /// The path for the worker. Without one, the first Python process makes its own journal.
     var path: String? { file.map { "/proc/\(getpid())/fd/\(fileno($0))" } }
 }

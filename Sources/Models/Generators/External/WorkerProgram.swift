@@ -2,7 +2,7 @@ import Files
 import Foundation
 import Hashing
 
-/// A program of the user's that makes videos or judges them, with its options.
+/// The script or executable of a custom model or metric, with its options.
 package struct WorkerProgram: Sendable, Hashable {
     package let path: String
     package private(set) var options: [String: OptionValue]
@@ -12,7 +12,7 @@ package struct WorkerProgram: Sendable, Hashable {
     package var spellings: [String: String] = [:]
     /// Identifies the script in the keys of its videos and scores.
     package let sha256: String
-    /// The hash of the file as it is, which `sha256` need not be.
+    /// The real hash of the file. `sha256` may differ from it for a bundled adapter.
     let contents: String
 
     package init(path: String, options: [String: OptionValue] = [:], shared: [String: OptionValue] = [:])
@@ -45,7 +45,7 @@ package struct WorkerProgram: Sendable, Hashable {
 
     package var name: String { URL(fileURLWithPath: path).deletingPathExtension().lastPathComponent }
 
-    /// The same with the written form of each value that the program takes as text.
+    /// Returns the program with the written form of each value that it takes as text.
     func withSpellings(for description: WorkerDescription) -> WorkerProgram {
         var program = self
         for (name, text) in spellings {
