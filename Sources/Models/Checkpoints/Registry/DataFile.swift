@@ -7,9 +7,9 @@ import Tensor
 /// recorded like the weights of a network.
 package struct DataFile: WeightSource {
     package let identity: WeightIdentity
-    /// nil with demo and random weights, for which the metric uses a stand-in.
+    /// The file's contents. They are nil with demo and random weights, for which the metric uses a stand-in.
     package let text: String?
-    /// For error messages.
+    /// The path that error messages name.
     package let path: String
 
     /// The largest file that is read. The published ones have a few kilobytes.

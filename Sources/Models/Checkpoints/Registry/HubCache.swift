@@ -37,7 +37,7 @@ package struct HubCache: Sendable, Hashable {
         environment["HOME"].flatMap { $0.isEmpty ? nil : URL(fileURLWithPath: $0, isDirectory: true) }
     }
 
-    /// `~` and `$NAME` as a shell would replace them; names without a value stay as they are.
+    /// Expands `~` and `$NAME` as a shell would. Names without a value stay as they are.
     private static func expanded(_ text: String, environment: [String: String], home: URL) -> URL {
         var path = text
         if path == "~" || path.hasPrefix("~/") { path = home.path + path.dropFirst() }

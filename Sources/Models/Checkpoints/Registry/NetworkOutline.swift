@@ -3,14 +3,14 @@ package struct NetworkOutline: Sendable {
     /// The networks that load these weights.
     package let networks: [String]
     package let title: String
-    /// Shapes by name.
+    /// The shapes of the identifying tensors, by name.
     package let tensors: [String: [Int]]
 
     private init(_ networks: String..., title: String, _ tensors: [String: [Int]]) {
         (self.networks, self.title, self.tensors) = (networks, title, tensors)
     }
 
-    /// What a checkpoint holds; empty for unknown contents.
+    /// Returns the networks that a checkpoint holds, or none for unknown contents.
     package static func found(in checkpoint: Checkpoint) -> [NetworkOutline] {
         let found = all.filter { outline in
             outline.tensors.allSatisfy { name, shape in checkpoint.description(of: name)?.shape == shape }
@@ -19,7 +19,7 @@ package struct NetworkOutline: Sendable {
         return found.count > 1 ? found.filter { $0.networks != ["sd_unet"] } : found
     }
 
-    /// Whether a checkpoint can have the weights of a network. Scripted files may call them anything.
+    /// Whether a checkpoint can have the weights of a network. TorchScript files may use any tensor names.
     static func mayHold(_ network: String, _ checkpoint: Checkpoint) -> Bool {
         let found = found(in: checkpoint)
         if !found.isEmpty { return found.contains { $0.networks.contains(network) } }
@@ -31,7 +31,8 @@ package struct NetworkOutline: Sendable {
         all.first { $0.networks.contains(network) }
     }
 
-    /// `CLIP ViT-L/14`, or `150 tensors such as “blocks.0.attn.proj.bias”`.
+    /// Describes a checkpoint's contents, as in `CLIP ViT-L/14` or `unknown weights: 150 tensors such as
+    /// blocks.0.attn.proj.bias`.
     package static func describe(_ checkpoint: Checkpoint) -> String {
         let titles = found(in: checkpoint).map(\.title)
         if !titles.isEmpty { return titles.joined(separator: " and ") }
@@ -58,7 +59,7 @@ package struct NetworkOutline: Sendable {
         NetworkOutline(
             "dinov2_vitb14", title: "DINOv2 ViT-B/14",
             ["patch_embed.proj.weight": [768, 3, 14, 14], "pos_embed": [1, 1370, 768]]),
-        // The same in the names of Transformers.
+        // The same network with the tensor names of the Transformers library.
         NetworkOutline(
             "dinov2_vitb14", title: "DINOv2 ViT-B/14",
             [

@@ -81,7 +81,7 @@ public struct OfficialFile: Sendable, Hashable {
         return (isComponent ? variants : editionsFirst) + substitutes
     }
 
-    /// The file that arrives if its server answers.
+    /// The file that a download tries first.
     package var firstDownload: OfficialFile { downloads[0] }
 
     /// Whether a file can be shown to be this one or not. If not, it is reported as unverified.
@@ -141,7 +141,8 @@ public struct OfficialFile: Sendable, Hashable {
         otherNames.flatMap(Self.named).filter { $0.networks.isEmpty && $0.sha256 != nil }
     }
 
-    /// Whether a SHA-256 is that of a published file of these weights; nil if it may be, because this file's is not known.
+    /// Whether a SHA-256 is that of a published file of these weights. Returns nil if it matches none and this file's hash is
+    /// unknown.
     package func matches(sha256 digest: String) -> Bool? {
         if digest == unconfirmedSHA256 || variants.contains(where: { $0.sha256 == digest }) { return true }
         return sha256 == nil ? nil : false
@@ -159,7 +160,7 @@ public struct OfficialFile: Sendable, Hashable {
     /// Whether the file at `path` has the registered git object id. The answer for an unchanged file is remembered.
     package func matchesGitBlob(at path: String) -> Bool {
         guard let gitBlobID, let stamp = FileStamp(path: path) else { return false }
-        // Every unknown checkpoint is asked; much larger ones are not worth another pass.
+        // This is called for every unknown checkpoint, and much larger ones are not worth another pass.
         if let downloadSize, stamp.size > 4 * downloadSize { return false }
         return FileDigests.current.answer("git blob \(gitBlobID)", about: path) {
             (try? GitBlobID.hex(ofFile: path)) == gitBlobID
@@ -187,7 +188,7 @@ package enum FileOrigin: Sendable, Hashable {
     case hub(HubFile)
     case web(String)
 
-    /// The download address, on the public hub for files from there.
+    /// Returns the origin of a file on GitHub.
     static func github(_ path: String) -> FileOrigin { .web("https://github.com/" + path) }
 
     package var url: String {
@@ -496,8 +497,8 @@ extension OfficialFile {
         consistI2V.file("tokenizer_special_tokens", "tokenizer/special_tokens_map.json"),
     ]
 
-    /// What Stable Diffusion 2.1-base has of its own: U-Net and noise schedule. Its VAE and text encoder are those that
-    /// ConsistI2V publishes again.
+    /// The files that are specific to Stable Diffusion 2.1-base: its U-Net and noise schedule. Its VAE and text encoder are the
+    /// ones that ConsistI2V republishes.
     private static let imageModel: [OfficialFile] = [
         stableDiffusion.file(
             "unet", networks: ["sd_unet"], "unet/diffusion_pytorch_model.safetensors",

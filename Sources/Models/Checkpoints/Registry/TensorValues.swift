@@ -6,7 +6,7 @@ import Tensor
 ///
 /// Half-precision values are compared as the Float32 values that networks compute with. Scalars and integers do not count.
 package struct TensorValues: Sendable, Hashable {
-    /// Only tensors whose names begin like this count: what the network uses of a file that holds more.
+    /// Only tensors whose names have this prefix count. It selects the part that the network uses from a file that holds more.
     package var prefix = ""
     /// Number of tensors that count.
     package let count: Int

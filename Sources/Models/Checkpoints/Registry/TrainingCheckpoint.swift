@@ -38,20 +38,20 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         self.isAverage = isAverage
     }
 
-    /// `checkpoint-2000` or `final_checkpoint`
+    /// The folder's name, such as `checkpoint-2000` or `final_checkpoint`.
     package var name: String { folder.fileName }
 
     /// Its place in the order of the training; nil if its name has no step.
     package var position: Double? { VariantSetting.position(ofCheckpoint: name) }
 
-    /// The folder of its training. A model whose name has no step stands alone, and is its own training.
+    /// The folder of its training run. For a model whose name has no step, this is the model's own folder.
     package var training: String {
         guard position != nil else { return folder }
         let parent = folder.parentFolder
         return parent.fileName == Self.stepsFolder ? parent.parentFolder : parent
     }
 
-    /// The moving averages of a training are a series of their own.
+    /// A key that is equal for the checkpoints of one training run. Its moving averages are a separate series.
     package var series: String { training + (isAverage ? " EMA" : "") }
 
     /// The finished model of its training, which may not exist yet.
@@ -70,8 +70,8 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         }
     }
 
-    /// The checkpoints among some paths, and those in the trainings and folders of trainings among them. Each training is in the
-    /// order of its steps.
+    /// Finds the checkpoints at some paths, each of which may be a checkpoint, a training run or a folder of runs. The
+    /// checkpoints of each run are in the order of their steps.
     ///
     /// A folder that is named like a checkpoint but has no U-Net yet is included if it lies beside one that has.
     package static func all(at paths: [String]) -> [TrainingCheckpoint] {

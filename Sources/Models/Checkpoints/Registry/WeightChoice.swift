@@ -6,7 +6,7 @@ public enum WeightChoice: Sendable, Hashable, CustomStringConvertible {
     case official
     /// The small weights included in this package.
     case demo
-    /// The included ConsistI2V that keeps any picture. It supplies no network of a metric.
+    /// The small ConsistI2V included in this package, which preserves any input image. It supplies no network of a metric.
     case small
     /// Pseudorandom weights computed from tensor names and a salt.
     case synthetic(salt: String)

@@ -2,7 +2,8 @@ import Files
 import Foundation
 import Hashing
 
-/// The checkpoints in a folder of the user's, whatever they are called: downloads, a copy of a repository, a hub's cache.
+/// Finds the checkpoints in a user's folder by their contents, whatever they are called. The folder may hold downloads, a copy
+/// of a repository, or a Hub cache.
 package struct WeightFolder: CustomStringConvertible {
     private let path: String
     /// Every file once, by its own name and not that of the blob it links to.
@@ -30,7 +31,8 @@ package struct WeightFolder: CustomStringConvertible {
             }
     }
 
-    /// Names before hashes, the index of a sharded checkpoint before its parts, safetensors before other formats.
+    /// Returns a sort key: real names before blob hashes, a sharded checkpoint's index before its parts, and safetensors before
+    /// other formats.
     private static func order(_ name: String) -> (Int, String) {
         let rank =
             name.contains("blobs/")
@@ -63,7 +65,7 @@ package struct WeightFolder: CustomStringConvertible {
         return found.first
     }
 
-    /// `CLIP ViT-B/32 (open_clip_model.safetensors)`, for messages.
+    /// A list of the networks found, such as `CLIP ViT-B/32 (open_clip_model.safetensors)`, for messages.
     package var description: String {
         let found = files.flatMap { file in
             NetworkOutline.found(inFile: file).map { "\($0.title) (\((file as NSString).lastPathComponent))" }
@@ -80,7 +82,7 @@ package struct WeightFolder: CustomStringConvertible {
 }
 
 extension NetworkOutline {
-    /// What a file holds; empty for one that is no checkpoint.
+    /// Returns the networks that a file holds, or none if it is not a checkpoint.
     static func found(inFile path: String) -> [NetworkOutline] {
         (try? Checkpoint.open(path)).map { found(in: $0) } ?? []
     }

@@ -163,7 +163,8 @@ extension WeightLocator {
         }
     }
 
-    /// Tensors decide where they identify a network. Otherwise the file's name or its place in a model folder does.
+    /// Whether a path supplies a network. Tensors decide where they identify one; otherwise the file's name or its place in a
+    /// model folder does.
     private func has(_ network: String, official: OfficialFile?, at path: String) throws -> Bool {
         if let official, official.isData { return Self.dataFile(official, at: path) != nil }
         if OfficialFile.named((path as NSString).lastPathComponent).contains(where: \.isData) { return false }

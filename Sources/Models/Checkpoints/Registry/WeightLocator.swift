@@ -132,7 +132,7 @@ public struct WeightLocator: Sendable {
         }
     }
 
-    /// The file in the hub's cache, at the commit which that knows.
+    /// Returns the file in the Hub's cache, at the commit that the cache has for its revision.
     private func hubFile(_ origin: FileOrigin) -> URL? {
         guard case .hub(let file) = origin else { return nil }
         // Python tools cache a file under the main branch, whose commit need not be the pinned one.
@@ -141,7 +141,8 @@ public struct WeightLocator: Sendable {
         }.first(where: Self.isFile)
     }
 
-    /// The same weights have the same name wherever they are kept.
+    /// Returns the display name of a file, so that the same weights have the same name wherever they are kept. With nil, it is
+    /// derived from the path.
     private static func name(_ file: OfficialFile, at place: URL) -> String? {
         let hasUsualName = file.fileNames.contains(place.lastPathComponent)
         if file.isComponent { return hasUsualName ? file.location : nil }
@@ -161,7 +162,7 @@ public struct WeightLocator: Sendable {
         let parts = file.location.split(separator: "/").map(String.init)
         let isWeights = file.isComponent && file.isCheckpoint
         let names = isWeights ? file.fileNames + Checkpoint.componentFileNames : file.fileNames
-        // Configurations are called alike in every component, so theirs needs its folder.
+        // Every component's configuration has the same file name, so it must be found with its folder.
         let starts = file.isComponent && !file.isCheckpoint ? parts.indices.dropLast() : parts.indices
         return starts.flatMap { first in
             let parent = parts[first..<parts.count - 1].reduce(folder) { $0.appendingPathComponent($1) }
@@ -176,7 +177,7 @@ public struct WeightLocator: Sendable {
 }
 
 extension OfficialFile {
-    /// The one identity of these weights.
+    /// Returns the identity of these weights, which is the same for all their editions.
     ///
     /// - Parameter digest: SHA-256 of the file at hand, for weights whose publisher's file has no registered hash.
     func identity(sha256 digest: String) -> WeightIdentity {
@@ -186,11 +187,11 @@ extension OfficialFile {
 }
 
 extension WeightIdentity {
-    /// The identity that these weights have today. Results may have been stored when the same weights counted as
-    /// others in another published file.
+    /// The identity that these weights have now. Older results may be stored under the hash of another edition of the same
+    /// weights.
     package var current: WeightIdentity { Self.earlier[sha256] ?? self }
 
-    /// What a reader must know about weights that were taken for an official file but are not verified to be it.
+    /// A warning about weights that are named like an official file but are not verified to be it.
     package var caveat: String? {
         // A loader may have added a remark in parentheses.
         let fileName = name.components(separatedBy: " (")[0]
@@ -206,7 +207,7 @@ extension WeightIdentity {
         }
     }
 
-    /// Today's identities by the hashes of editions, alone and with the aesthetic head, whose hash is made of both.
+    /// The current identity for the hash of each edition, both alone and combined with the hash of the aesthetic head.
     private static let earlier: [String: WeightIdentity] = {
         let head = OfficialFile.all.first { $0.id == "laion_aesthetic_l14" }?.sha256 ?? ""
         var found: [String: WeightIdentity] = [:]
@@ -323,7 +324,7 @@ extension FileDigests {
     func digest(of checkpoint: Checkpoint) -> String {
         let parts = checkpoint.files.map { file in digest(file.stamp) { file.digest() } }
         guard parts.count > 1 else { return parts[0] }
-        // A part is the same in another published file.
+        // Each part counts by its current identity, so that another edition of it gives the same digest.
         let known = parts.map { WeightIdentity(provenance: .official, name: "", sha256: $0).current.sha256 }
         return SHA256.hex(of: known.joined(separator: "\n").utf8)
     }
