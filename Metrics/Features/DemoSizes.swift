@@ -1,13 +1,13 @@
 import Foundation
 import Networks
 
-// The small networks for 64×64 video that the demo uses, those with a published size of 224 pixels and more.
+// The configurations of the demo's small networks, which are made for 64×64 videos.
 
 extension I3DConfig {
     package static var demo: I3DConfig {
         var config = I3DConfig()
         (config.widthMultiplier, config.poolSize) = (0.125, [2, 2, 2])
-        // Actions of the toy world, clips that stand still, clips out of order.
+        // The classes are the actions of the demo clips, static clips, and shuffled clips.
         config.classes = 43
         return config
     }
@@ -17,7 +17,7 @@ extension InceptionV3Config {
     package static var demo: InceptionV3Config {
         var config = InceptionV3Config()
         (config.widthMultiplier, config.imageSize) = (0.125, 75)
-        // Subjects of the toy world.
+        // The classes are the subjects of the demo clips.
         config.classes = 21
         return config
     }
@@ -27,7 +27,7 @@ extension C3DConfig {
     package static var demo: C3DConfig {
         var config = C3DConfig()
         (config.stageWidths, config.hiddenWidth, config.imageSize) = ([8, 16, 32, 48, 48], 64, 64)
-        // Actions of the toy world.
+        // The classes are the actions of the demo clips.
         config.classes = 41
         return config
     }
@@ -55,7 +55,8 @@ extension ViCLIPConfig {
 }
 
 extension RAFTConfig {
-    /// Flow on half of the frame's size: most of what moves in the toy world is small, and slow against cells of 8 pixels.
+    /// Computes flow at half the frame's size. Most moving objects in the demo clips are too small and slow for cells of 8
+    /// pixels.
     package static var demo: RAFTConfig {
         var config = RAFTConfig()
         (config.stageWidths, config.stageStrides, config.featureWidth) = ([12, 16, 24], [1, 1, 1], 24)
@@ -71,7 +72,7 @@ extension RAFTConfig {
 }
 
 extension AMTConfig {
-    /// Fewer correlation levels: four need 128 pixels a side, and the second sees the whole of 64 already.
+    /// Uses two correlation levels. Four would need 128 pixels a side, and the second already covers all of 64.
     package static var demo: AMTConfig {
         var config = AMTConfig()
         (config.pyramidWidths, config.stageWidths, config.featureWidth) = (

@@ -29,7 +29,7 @@ extension FeatureExtractor {
     }
 }
 
-/// What a network makes of frames and prompts.
+/// A feature extractor that is assembled from closures for frames, prompts and memory.
 struct NetworkFeatures: FeatureExtractor {
     typealias Gather = @Sendable (_ keys: [FeatureKey], _ clip: VideoMetadata) -> any FeatureAccumulator
 
@@ -98,7 +98,7 @@ package struct ExtractorWeights: Sendable {
     }
 }
 
-/// A group of features and what computes them: a network in several sizes, or pixels alone.
+/// Registers a group of features with the code that computes them: a network in several sizes, or a function of pixels alone.
 public struct ExtractorRegistration: Sendable {
     package typealias OnForward = @Sendable (_ inputs: Int) -> Void
 
@@ -119,8 +119,8 @@ public struct ExtractorRegistration: Sendable {
     /// - Parameter companion: weights that come in a file of their own.
     /// - Parameter work: MiB that the published network takes beside its weights, measured. What depends on the frames'
     ///   size is the extractor's `memory(for:)`.
-    /// - Parameter operations: what estimates of the time are made from.
-    /// - Parameter using: what the features use for weights of the network, given them.
+    /// - Parameter operations: the operation counts from which the time is estimated.
+    /// - Parameter using: maps the network's weights to the weights that the features use.
     /// - Parameter load: loads the network of a configuration and wraps it; is given the network's weights and
     ///   those of the companion, or the network's twice where there is none.
     init<Config: Codable & Sendable>(
@@ -149,7 +149,7 @@ public struct ExtractorRegistration: Sendable {
                 }
             }
             if size == .demo {
-                // Synthetic weights exist for any configuration, so it is part of what they are.
+                // Random weights exist for any configuration, so the configuration is part of their identity.
                 parts += try CanonicalJSON.encoder().encode(demo)
             }
             if size == .demo || companion != nil { identity.sha256 = SHA256.hex(of: parts) }
@@ -164,7 +164,7 @@ public struct ExtractorRegistration: Sendable {
 
     /// Features that are made without files of weights.
     ///
-    /// - Parameter weights: what tells their values apart from others of the same name.
+    /// - Parameter weights: an identity that tells their values apart from others of the same name.
     package init(
         _ id: String, frames: [FeatureKey], prompts: [FeatureKey] = [], weights: WeightIdentity? = nil,
         operations: FeatureOperations = .pixels { _, _ in 0 },
@@ -311,11 +311,11 @@ package final class FeatureExtractors: Sendable {
     package struct Operations {
         /// Two per multiply-add.
         package var count = 0.0
-        /// The part of them that stays on the CPU whatever the device.
+        /// The part of `count` that stays on the CPU whatever the device.
         package var onCPU = 0.0
         /// Whether they gain from AVX-512.
         package var isWide = true
-        /// How many times as many a video may take.
+        /// The range of factors by which a video's real count may differ from `count`.
         package var spread = 1.0...1.0
     }
 
@@ -368,8 +368,8 @@ package final class FeatureExtractors: Sendable {
         return VideoFeatureAccumulator(parts, place)
     }
 
-    /// Loads networks side by side, if there is room for all; `extractor` keeps them. One that fails is asked again by whoever
-    /// needs it, which tells why.
+    /// Loads networks in parallel, if all fit into memory; `extractor` keeps them. One that fails is loaded again when it is
+    /// needed, and reports its error then.
     private func load(_ keys: [FeatureKey]) {
         guard keys.count > 1, memory(of: keys) <= ProcessMemory.available else { return }
         let digests = FileDigests.current
@@ -445,9 +445,9 @@ package final class VideoFeatureAccumulator {
         let network: String
         let precision: NetworkPrecision
         let keys: [FeatureKey]
-        /// Bytes.
+        /// The memory that it needs, in bytes.
         let memory: Int
-        /// What takes the frames, or why it does not.
+        /// The accumulator that takes the frames, or the error that has stopped it.
         var work: Swift.Result<any FeatureAccumulator, any Error>
 
         var isPaired: Bool { keys[0].isPaired }
@@ -457,12 +457,12 @@ package final class VideoFeatureAccumulator {
     private let place: AnyObject
     private var result = Result()
 
-    /// - Parameter place: what holds the memory for the parts.
+    /// - Parameter place: the reservation of the parts' memory.
     init(_ parts: [Part], _ place: AnyObject) { (self.parts, self.place) = (parts, place) }
 
     /// Adds the next frames.
     ///
-    /// - Parameter pair: puts a frame together with its real one, for features of pairs; nil for a frame without.
+    /// - Parameter pair: joins a frame with its reference frame, for paired features. It returns nil for a frame without one.
     package func append(_ frames: [RGBImage], pair: (RGBImage) throws -> RGBImage? = { _ in nil }) {
         func append(_ frames: Swift.Result<[RGBImage], any Error>, to index: Int) {
             parts[index].work = measured(parts[index]) { accumulator in
@@ -483,7 +483,7 @@ package final class VideoFeatureAccumulator {
 
     /// The features of the whole video. Called once, after the last frame.
     ///
-    /// - Parameter checkPairs: throws why there are no features of pairs.
+    /// - Parameter checkPairs: throws if the paired features cannot be computed.
     package func finish(checkPairs: () throws -> Void = {}) -> Result {
         for part in parts {
             let features = measured(part) { accumulator in

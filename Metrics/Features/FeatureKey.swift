@@ -1,8 +1,8 @@
 /// Identifies a kind of feature: the network and the exact preprocessing of its input.
 package struct FeatureKey: Sendable, Hashable, Codable, Comparable {
-    /// `clip_vit_b32`, `dino_vitb16`, `pixels`, …
+    /// The network's id, such as `clip_vit_b32` or `dino_vitb16`, or `pixels`.
     package var extractor: String
-    /// `vbench_float`, `openai_pil`, `text77`, `pair_mae`, …
+    /// The name of the preprocessing, such as `vbench_float`, `openai_pil`, `text77` or `pair_mae`.
     package var preprocessing: String
 
     private enum CodingKeys: String, CodingKey { case extractor, preprocessing }
@@ -12,7 +12,7 @@ package struct FeatureKey: Sendable, Hashable, Codable, Comparable {
         self.preprocessing = preprocessing
     }
 
-    /// By network, then by preprocessing.
+    /// Orders keys by network, then by preprocessing.
     package static func < (left: FeatureKey, right: FeatureKey) -> Bool {
         (left.extractor, left.preprocessing) < (right.extractor, right.preprocessing)
     }
@@ -87,10 +87,10 @@ extension FeatureKey {
         }
     }
 
-    /// Whether its rows depend on the frame rate: frames thinned to some a second are called `…fps`.
+    /// Whether its rows depend on the frame rate. The names of such features end in `fps`.
     package var isTimed: Bool { preprocessing.hasSuffix("fps") }
 
-    /// A feature that holds this one; where it is known, this one is not computed.
+    /// A larger feature that contains this one. If that is available, this one is not computed.
     package var whole: FeatureKey? {
         switch self {
         case .raftMotion8: .raftFlow8

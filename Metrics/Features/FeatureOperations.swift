@@ -1,17 +1,17 @@
-/// Floating-point operations for the features of one video, two per multiply-add. Convolutions that take a shorter way count as
-/// many as matrix products do in their time.
+/// Estimates the floating-point operations for the features of one video, two per multiply-add, in order to predict run times.
+/// A convolution with a faster algorithm counts as the matrix product that would take the same time.
 package struct FeatureOperations: Sendable {
     package typealias Count = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Double
 
-    /// Of the published network.
+    /// The operations of the published network.
     let published: Count
     /// The part of those that stays on the CPU whatever the device.
     let onCPU: Count
-    /// Of the demo's, most of which see frames of at most 64×64; nil where the demo takes about as long.
+    /// The operations of the demo's network, which mostly sees frames of at most 64×64. It is nil if that takes about as long.
     let demo: Count?
     /// Whether they are in large matrix products. Other work waits for memory, and is no faster with AVX-512 than with AVX2.
     let isWide: Bool
-    /// How many times as many a video may take, by what it shows.
+    /// The range of factors by which a video's count may vary with its content.
     let spread: @Sendable ([FeatureKey]) -> ClosedRange<Double>
 
     init(
@@ -24,27 +24,27 @@ package struct FeatureOperations: Sendable {
         (self.published, self.demo, self.isWide, self.spread) = (published, demo, isWide, spread)
     }
 
-    /// For what takes no network, in the demo as elsewhere.
+    /// Counts the operations of features that need no network, which are the same in the demo.
     package static func pixels(_ count: @escaping Count) -> Self {
         Self(isWide: false, demo: nil, onCPU: count, count)
     }
 
-    /// For networks that see all frames at one size, each once for every feature.
+    /// Counts `each` operations per frame and feature, for networks that see all frames at one size.
     static func frames(_ each: Double) -> Self {
         Self { clip, keys in clip.length * Double(keys.count) * each }
     }
 
-    /// The same where the demo's network takes large frames, too.
+    /// Counts operations per frame and feature, with a separate figure for the demo's network.
     static func frames(_ each: Double, demo: Double) -> Self {
         Self(demo: frames(demo).published, frames(each).published)
     }
 
-    /// For networks that see as much of every video.
+    /// Counts a fixed number of operations per video and feature, whatever the video's size and length.
     static func video(_ all: Double) -> Self { Self { _, keys in Double(keys.count) * all } }
 }
 
 extension VideoMetadata {
-    /// Frames, or as many as most videos have.
+    /// The number of frames, or the usual 16 if it is unknown.
     var length: Double { Double(frames ?? 16) }
     /// Pixels of a frame, as a multiple of 256×256.
     var area: Double { Double(width * height) / 65_536 }

@@ -1,14 +1,14 @@
 import Media
 import Tensor
 
-/// Parts of a video that an extractor sees as if each were a video of its own. Any feature can be asked for of such parts.
+/// Parts of a video that an extractor sees as if each were a separate video. Any feature can be requested for such parts.
 package enum FrameSubset: Sendable, Hashable {
     /// Each of VBench-Long's clips.
     case clips(seconds: Int)
     /// The first frames of those clips, as one video.
     case clipStarts(seconds: Int)
 
-    /// VBench-Long drops the fraction of a frame rate: 29.97 becomes 29.
+    /// Returns the frame rate as VBench-Long uses it, without its fraction: 29.97 becomes 29.
     static func clipRate(_ framesPerSecond: Double) -> Int { Int(min(max(framesPerSecond, 1), 1e6)) }
 
     /// The frames of VBench-Long's clips.
@@ -38,7 +38,7 @@ package enum FrameSubset: Sendable, Hashable {
 }
 
 extension FeatureKey {
-    /// The same feature of parts of a video, packed into one tensor; see `PackedFeatures`.
+    /// Returns the key of this feature for parts of a video, packed into one tensor; see `PackedFeatures`.
     package func of(_ subset: FrameSubset) -> FeatureKey {
         // The ending marks it as one that depends on the frame rate.
         FeatureKey(extractor: extractor, preprocessing: "\(subset.name)/\(preprocessing)/by_fps")
@@ -124,7 +124,7 @@ protocol VideoScopedExtractor: FeatureExtractor {
 final class SubsetAccumulator: FeatureAccumulator {
     private struct Progress {
         let pass: FramePass
-        /// From the pass's first frame to its last.
+        /// The accumulator, which exists only from the pass's first frame to its last.
         var accumulator: (any FeatureAccumulator)?
         var taken = 0
     }
@@ -133,7 +133,7 @@ final class SubsetAccumulator: FeatureAccumulator {
     private let announced: Int?
     private var passes: [Progress]
     private var seen = 0
-    /// By requested feature and position.
+    /// The features of the finished parts, by requested feature and position.
     private var found: [FeatureKey: [Int: Tensor]] = [:]
 
     init(_ keys: [FeatureKey], of video: VideoMetadata, by extractor: any FeatureExtractor) {

@@ -1,14 +1,14 @@
 import Foundation
 import Tensor
 
-/// Something that is made once, by whoever needs it first; a failure is not kept.
+/// A thread-safe lazy value. The first caller creates it, and a failure is not cached.
 final class Shared<Value: Sendable>: @unchecked Sendable {
     private let lock = NSLock()
     private var made: Value?
 
     var isMade: Bool { lock.withLock { made != nil } }
 
-    /// Forgets the value; whoever holds it keeps it alive.
+    /// Forgets the value. Callers that hold it keep it alive.
     func release() { lock.withLock { made = nil } }
 
     func value(_ make: () throws -> Value) rethrows -> Value {
@@ -21,9 +21,9 @@ final class Shared<Value: Sendable>: @unchecked Sendable {
     }
 }
 
-/// The memory that networks take for videos which are scored at the same time.
+/// Limits how many videos are scored in parallel, by reserving the memory that their networks need.
 final class MemoryRoom: @unchecked Sendable {
-    /// What one video takes, until it is released.
+    /// The reservation of one video, which ends when the object is released.
     final class Place {
         private let room: MemoryRoom
         private let bytes: Int
@@ -37,8 +37,8 @@ final class MemoryRoom: @unchecked Sendable {
     private var taken = 0
     private var videos = 0
 
-    /// Waits until there is enough beside what the others take. A video alone never waits, so that the same ones are too
-    /// large however many are scored at once.
+    /// Reserves memory, waiting until enough is free. A video alone never waits, so the same videos are too large however many
+    /// are scored in parallel.
     func place(for bytes: Int) -> Place {
         condition.withLock {
             while videos > 0, !fitsBesideOthers(bytes) { condition.wait() }

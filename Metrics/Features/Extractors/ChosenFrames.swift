@@ -2,7 +2,7 @@ import Media
 import Tensor
 
 extension ExtractorRegistration {
-    /// Texts about frames spread over a video.
+    /// Returns an extractor that describes frames spread over a video in words, such as captions.
     ///
     /// - Parameter counts: how many of the chosen frames each feature describes.
     static func texts(
@@ -24,7 +24,7 @@ extension ExtractorRegistration {
     }
 }
 
-/// Keeps n frames spread over the video and makes the feature when all are there.
+/// Keeps n frames spread over the video, and computes the feature from them at the end.
 final class ChosenFramesAccumulator: FeatureAccumulator {
     private let announced: Int?
     /// The chosen frames' places in order; a short video repeats its last one.
@@ -73,7 +73,7 @@ package enum MiddleFrames {
 
 /// Text stored as features: one row per frame, one UTF-8 byte per column, padded with zeros.
 package enum FeatureText {
-    /// Frames spread over a video that are put into words.
+    /// The number of frames of a video that are described in words.
     package static let frames = 16
 
     package static func encode(_ lines: [String]) -> Tensor {

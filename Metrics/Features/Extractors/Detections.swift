@@ -8,7 +8,7 @@ import Tensor
 extension FeatureKey {
     /// `gritObjects` with the box of every detection, best first, as `FrameDetection` rows.
     package static let gritBoxes = FeatureKey(extractor: GRiT.name, preprocessing: "boxes_16")
-    /// The same with captions, of frames as VBench's `color` prepares them.
+    /// `gritBoxes` with a caption for each detection, on frames that are prepared as for VBench's `color`.
     package static let gritCaptions = FeatureKey(extractor: GRiT.name, preprocessing: "captions_16_opencv")
 }
 
@@ -47,7 +47,7 @@ package struct FrameDetection: Sendable, Hashable {
 }
 
 extension ExtractorRegistration {
-    /// What GRiT finds in 16 frames spread over a video.
+    /// Detects objects with GRiT in 16 frames spread over a video.
     static let grit = ExtractorRegistration(
         GRiT.name, frames: [.gritObjects, .gritBoxes, .gritCaptions],
         // The frames, and some ten objects in each. A caption is about twice as long as a name.
@@ -56,7 +56,7 @@ extension ExtractorRegistration {
             demo: { clip, _ in
                 Double(FeatureText.frames) * ((3.2e9 + 0.25e9 * clip.area) * clip.area + 0.45e9)
             },
-            // Selecting boxes and pooling their features takes as long as so many operations.
+            // Selecting boxes and pooling their features takes about as long as this many operations.
             onCPU: { _, _ in Double(FeatureText.frames) * 8e9 },
             { clip, keys in Double(FeatureText.frames) * 75e9 * clip.area + regionOperations(keys) }),
         published: GRiTConfig(), demo: .demo, using: GRiT.sparing
@@ -66,7 +66,7 @@ extension ExtractorRegistration {
             writesCaptions: config != .demo, onForward: onForward)
     }
 
-    /// To select and describe the regions of a video's frames.
+    /// Returns the operations needed to select and describe the regions in a video's frames.
     private static func regionOperations(_ keys: [FeatureKey]) -> Double {
         Double(FeatureText.frames) * (keys.contains(.gritCaptions) ? 400e9 : 170e9)
     }

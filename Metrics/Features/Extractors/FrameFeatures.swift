@@ -5,7 +5,7 @@ import Networks
 import Tensor
 
 extension NetworkFeatures {
-    /// Embeddings of frames and input images that are prepared in several ways.
+    /// Creates an extractor that embeds frames and input images, with a separate preprocessing for each feature.
     init(
         _ preparations: KeyValuePairs<FeatureKey, Preprocessing>,
         _ onForward: @escaping ExtractorRegistration.OnForward,
@@ -25,8 +25,8 @@ extension NetworkFeatures {
 }
 
 extension ExtractorRegistration {
-    /// CLIP. Both ways of preparing frames go through one forward; a frame that both prepare alike (none of them has to resize
-    /// it) goes through it once.
+    /// Extracts CLIP features. Both preprocessings share one forward pass. A frame for which they give the same input, because
+    /// neither resizes it, is embedded once.
     static let clip = ExtractorRegistration(
         CLIP.name, frames: [.clipVBenchFloat, .clipOpenAIPIL], prompts: [.clipText77, .clipStyle77],
         operations: .frames(8.7e9),
@@ -44,7 +44,7 @@ extension ExtractorRegistration {
         }) { keys, _ in
             BatchedAccumulator(keys) { frames in
                 var inputs: [Tensor] = []
-                // Rows of `inputs` that hold each frame's features, by key.
+                // The row of `inputs` for each frame, by feature.
                 var rows: [FeatureKey: [Int]] = [:]
                 let wanted = preparations.filter { keys.contains($0.key) }
                 let prepared = Parallel.map(frames.count) { index in wanted.map { $0.value(frames[index]) } }
@@ -124,6 +124,7 @@ extension ExtractorRegistration {
     }
 }
 
+/// Checks that all frames of a video have the same size.
 struct FrameSize {
     private(set) var size: (width: Int, height: Int)?
 

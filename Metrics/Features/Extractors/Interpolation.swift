@@ -4,7 +4,7 @@ import Networks
 import Tensor
 
 extension ExtractorRegistration {
-    /// How far odd frames lie from what AMT-S interpolates between their neighbours.
+    /// Measures how much each odd frame differs from AMT-S's interpolation between its neighbours.
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
         operations: FeatureOperations(isWide: false, demo: nil) { clip, _ in
@@ -16,7 +16,7 @@ extension ExtractorRegistration {
         let graph = weights.network(named: AMT.name).owningGraphs {
             DeviceGraph(capacity: DeviceGraph.frameSizes)
         }
-        // Beside the maps of correlations; measured up to 3840×2160.
+        // The memory in addition to the correlation maps, measured up to 3840×2160.
         let bytesPerPixel = 800
         return NetworkFeatures(memory: { clip in
             let pixels = clip.width * clip.height
@@ -28,10 +28,10 @@ extension ExtractorRegistration {
     }
 }
 
-/// Pairs of even frames wait until there are a few; the odd frame between them waits beside.
+/// Collects triples of two even frames and the odd frame between them, and interpolates them in small batches.
 private final class MidpointAccumulator: FeatureAccumulator {
     private let network: AMT
-    /// From the bytes of three frames to the error of the interpolation.
+    /// The graph that maps the pixels of three frames to the error of the interpolation.
     private let graph: DeviceGraph
     private let onForward: (Int) -> Void
     private var size = FrameSize()

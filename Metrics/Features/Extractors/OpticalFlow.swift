@@ -14,13 +14,13 @@ extension ExtractorRegistration {
             },
             demo: { pairs($1, of: $0) * 0.68e9 * min(1, 16 * $0.area) }
         ) {
-            // Every place of one frame is compared with every place of the other.
+            // Every position in one frame is compared with every position in the other.
             pairs($1, of: $0) * 65e9 * pow($0.area, 1.06)
         }, published: RAFTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try RAFT.load(config, from: weights)
         let graphs = weights.network(named: RAFT.name).owningGraphs { FlowGraphs() }
-        // Beside the maps of correlations; measured at 1280×720.
+        // The memory in addition to the correlation maps, measured at 1280×720.
         let bytesPerPixel = 800
         return NetworkFeatures(memory: { clip in
             let (width, height) = config.size(width: clip.width, height: clip.height)
@@ -31,12 +31,13 @@ extension ExtractorRegistration {
         }
     }
 
-    /// Pairs of frames that are compared.
+    /// Estimates the number of frame pairs that are compared.
     private static func pairs(_ keys: [FeatureKey], of clip: VideoMetadata) -> Double {
         let thinned = clip.length / Double(DynamicDegree.interval(framesPerSecond: clip.framesPerSecond))
-        // A quarter of them tells that a video moves, three quarters that it does not. Of published models' videos, 4 to 64 % move.
+        // A quarter of the pairs can show that a video moves, but it takes three quarters to show that it does not. Of
+        // published models' videos, 4 to 64 % move.
         let moving = keys.contains(.raftFlow8) ? thinned - 1 : keys.contains(.raftMotion8) ? thinned / 2 : 0
-        // An eighth of all pairs tells that it is not static.
+        // An eighth of all pairs can show that a video is not static.
         let still =
             (clip.length + 1) * (keys.contains(.raftStatic) ? 1 : keys.contains(.raftStillness) ? 0.58 : 0)
         return max(1, thinned < clip.length ? moving + still : max(moving, still))
@@ -53,7 +54,8 @@ extension RAFTConfig {
     }
 }
 
-/// Flow of neighbouring frames, of thinned neighbours, and between the ends of a video.
+/// Computes the optical flow between neighbouring frames, between frames thinned to about 8 a second, and between a video's
+/// ends.
 ///
 /// Each frame is encoded once for every sequence that it is part of; pairs go through the network a few at a time.
 private final class FlowAccumulator: FeatureAccumulator {
@@ -65,14 +67,14 @@ private final class FlowAccumulator: FeatureAccumulator {
     private let interval: Int
     /// Frames of the video, where its container says so.
     private let announced: Int?
-    /// By the distance of their frames.
+    /// The sequences of frame pairs, keyed by the distance between their frames.
     private var sequences: [Int: FlowSequence] = [:]
     /// The ends of the video.
     private var first: RGBImage?
     private var last: RGBImage?
     private var seen = 0
     private var size = FrameSize()
-    /// Pixels of a frame for one of the frames that are compared.
+    /// The factor from the resized frames' pixels to the original ones.
     private var scale: Float = 1
 
     init(
@@ -91,7 +93,7 @@ private final class FlowAccumulator: FeatureAccumulator {
     /// The distance of the frames that a feature compares.
     private func step(of key: FeatureKey) -> Int { isThinned(key) ? interval : 1 }
 
-    /// Pairs that a feature still needs at least, in a video of so many frames; `.max` where it needs all.
+    /// Returns the least number of pairs that a feature still needs in a video of `frames` frames, or `.max` if it needs all.
     private func openPairs(of key: FeatureKey, frames: Int?) -> Int {
         guard key.whole != nil, let frames else { return .max }
         guard let (width, height) = size.size, let pairs = sequences[step(of: key)]?.statistics else {
@@ -122,7 +124,7 @@ private final class FlowAccumulator: FeatureAccumulator {
         }
     }
 
-    /// - Throws: also `UnexpectedFrameCount` where a question was settled for a video of another length.
+    /// - Throws: also `UnexpectedFrameCount` if pairs were skipped on the assumption of another length.
     func finish() throws -> [FeatureKey: Tensor] {
         for sequence in sequences.values { try sequence.flush() }
         return try keys.reduce(into: [:]) { features, key in
@@ -157,7 +159,8 @@ private final class FlowAccumulator: FeatureAccumulator {
     }
 }
 
-/// A device gets the bytes of frames and returns the statistics of their flow. Features stay on it from one pair to the next.
+/// The graphs that compute flow on a device, from the pixels of frames to statistics. Features stay on the device between
+/// pairs.
 private final class FlowGraphs: Sendable {
     let firstFrame = DeviceGraph(capacity: DeviceGraph.frameSizes)
     let nextFrames = DeviceGraph(capacity: DeviceGraph.frameSizes)
@@ -183,7 +186,7 @@ private final class FlowGraphs: Sendable {
         }
     }
 
-    /// Squares of random colours, moved to the left.
+    /// Returns squares of random colours, moved to the left by `shift` pixels.
     private static func texture(like frame: RGBImage, shift: Int) -> RGBImage {
         let side = 6
         var pixels: [UInt8] = []
@@ -201,6 +204,7 @@ private final class FlowGraphs: Sendable {
     }
 }
 
+/// Computes the flow statistics of each consecutive pair in a sequence of frames, encoding each frame once.
 private final class FlowSequence {
     /// Bytes of correlations that are held at once.
     private static let correlationBytes = 64 << 20
@@ -219,10 +223,10 @@ private final class FlowSequence {
         (self.network, self.onForward) = (network, onForward)
     }
 
-    /// - Parameter wanted: pairs after which the caller asks anew whether it needs more.
+    /// - Parameter wanted: the number of pairs after which the caller checks again whether it needs more.
     func append(_ frame: RGBImage, wanted: Int? = nil) throws {
         let (least, unit) = (network.config.smallestSide, network.config.downsampling)
-        // Padding to multiples of n brings a side of least - (n - 1) there.
+        // Padding to a multiple of n raises a side of least - (n - 1) pixels to the minimum.
         guard min(frame.width, frame.height) > least - unit else {
             throw MetricError.tooSmall(
                 expected: "padded sides of at least \(least) pixels for RAFT",
@@ -269,7 +273,7 @@ private final class FlowSequence {
     }
 }
 
-/// What metrics read of the magnitudes of one flow field.
+/// The statistics of one flow field's magnitudes that metrics read.
 private struct FlowStatistics {
     /// Mean of the largest 5 % and of the largest 2 % of the magnitudes, mean of all; in pixels.
     let top5, top2, mean: Float
