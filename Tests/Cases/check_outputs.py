@@ -107,7 +107,7 @@ CASES = [
     Case(f"score two-seeds --prompts lines.txt {CLIPSIM}", videos=8),
     Case(f"score physics/gen --reference physics/real {PSNR}", 39.91, 4),
     Case(f"score uneven {FLICKER}", videos=40, notes=("5 of 25 seeds",)),
-    # Ordinary files that used to be rejected.
+    # Unusual but valid files.
     Case(f"score nan.jsonl {FLICKER}", 97.14, 6),
     Case(f"score categories.jsonl {FLICKER}", videos=3, notes=("differ only in letter case",)),
     Case(f"score grey.npy {FLICKER}", videos=6),
