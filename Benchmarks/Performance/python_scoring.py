@@ -18,7 +18,18 @@ import numpy as np
 import torch
 from torch import Tensor
 from torch.nn import functional as F
-from torch_reference import amt, c3d, clip, dimensions, dino, i3d, inception, raft, synthetic, words
+from torch_reference import (
+    amt,
+    c3d,
+    clip,
+    dimensions,
+    dino,
+    i3d,
+    inception,
+    raft,
+    synthetic,
+    words,
+)
 from torch_reference.forward import Forward
 
 PROMPT = "a cat walks along a beach"
@@ -112,7 +123,7 @@ class OpenVINO:
         return torch.from_numpy(self.compiled[name]([tensor.contiguous().numpy() for tensor in inputs])[0])
 
 
-ENGINES = {"pytorch": PyTorch, "openvino": OpenVINO, "export": Exporter}
+ENGINES: dict[str, Callable[[Path, Path], Call]] = {"pytorch": PyTorch, "openvino": OpenVINO, "export": Exporter}
 
 
 def decode(path: Path) -> tuple[Tensor, float]:
@@ -126,8 +137,7 @@ def for_clip(frames: Tensor, *, antialias: bool) -> Tensor:
     size = (224 * height // min(height, width), 224 * width // min(height, width))
     resized = F.interpolate(frames, size, mode="bicubic", antialias=antialias)
     pixels = resized.clamp(0, 255).round() if antialias else resized
-    images: Tensor = dimensions.normalized(dimensions.centre_crop(pixels, 224), dimensions.CLIP_MEAN, dimensions.CLIP_DEVIATION)
-    return images
+    return dimensions.normalized(dimensions.centre_crop(pixels, 224), dimensions.CLIP_MEAN, dimensions.CLIP_DEVIATION)
 
 
 def smoothness(frames: Tensor, run: Call) -> float:

@@ -28,7 +28,7 @@ def decode(video: Video):
         return torch.stack(frames).permute(0, 3, 1, 2).contiguous(), float(stream.average_rate)
 
 
-def normalized(images, mean, deviation):
+def normalized(images, mean, deviation) -> torch.Tensor:
     return (images / 255 - images.new_tensor(mean)[:, None, None]) / images.new_tensor(deviation)[:, None, None]
 
 
@@ -50,7 +50,7 @@ def padded(images, multiple: int):
     return F.pad(images, (across // 2, across - across // 2, down // 2, down - down // 2), mode="replicate")
 
 
-def consistency(features):
+def consistency(features) -> float:
     unit = F.normalize(features, dim=-1)
     terms = [
         (max(0.0, (unit[i] @ unit[i - 1]).item()) + max(0.0, (unit[i] @ unit[0]).item())) / 2

@@ -22,7 +22,7 @@ def letters() -> dict:
 class BytePairs:
     """CLIP's tokenizer."""
 
-    def __init__(self):
+    def __init__(self) -> None:
         merges = [tuple(line.split()) for line in lines("bpe_simple_vocab_16e6.txt.gz")[1 : 49152 - 256 - 2 + 1]]
         self.ranks = {pair: rank for rank, pair in enumerate(merges)}
         self.letters = letters()
