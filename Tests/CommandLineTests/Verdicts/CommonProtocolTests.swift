@@ -130,6 +130,14 @@ struct CommonProtocolTests {
         #expect(try footage.results("\(score) \(common)").outcome() == "equivalent")
     }
 
+    @Test func twoFormatsAreListedInTheOrderOfTheirModels() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 24, side: 32))
+        try footage.write("b", .init(rate: 8, seconds: 3, side: 48))
+        let output = try footage.project.run(line: score).output.split(whereSeparator: \.isWhitespace)
+        #expect(output.joined(separator: " ").contains(#/“a” and “b” .*32×32 and 48×48.*24 and 8 fps/#))
+    }
+
     @Test(arguments: ["a", "b"]) func theBetterModelWinsInEitherFormat(better: String) throws {
         let footage = try Footage()
         try footage.write("a", .init(rate: 16, flicker: better == "a" ? 0 : 12))

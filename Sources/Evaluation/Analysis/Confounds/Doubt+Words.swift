@@ -104,16 +104,21 @@ extension [Doubt.Entry] {
 
     /// `“A” and “B” differ in frame rate (8 and 24 fps) and letterbox bars`
     private var differences: String {
+        let names = flatMap(\.variants).uniqued()
         let kinds = grouped(by: \.doubt.kind).sorted { $0[0].doubt.kind < $1[0].doubt.kind }.map { alike in
             let kind = alike[0].doubt.kind
-            let values = alike.flatMap(\.doubt.values).uniqued().sorted {
+            var values = alike.flatMap(\.doubt.values).uniqued().sorted {
                 ConditionDifference.numbers(in: $0).lexicographicallyPrecedes(
                     ConditionDifference.numbers(in: $1))
+            }
+            // Readers take two values to be in the order of the two names.
+            if names.count == 2, values.count == 2 {
+                let pair = alike[0]
+                values = pair.variants[0] == names[0] ? pair.doubt.values : pair.doubt.values.reversed()
             }
             let details = values.count > 3 ? nil : kind.text(ofValues: values)
             return kind.title + (details.map { " (\($0))" } ?? "")
         }
-        let names = flatMap(\.variants).uniqued()
         guard names.count > 2,
             let odd = names.first(where: { name in allSatisfy { $0.variants.contains(name) } })
         else { return "\(Self.list(names)) differ in \(Phrase.list(kinds))" }

@@ -50,7 +50,9 @@ extension PlanFileReader {
         }
     }
 
-    private static let noModelTakesOptions = "options: no model under “models” takes them"
+    private static let noModelTakesOptions =
+        "options: no model takes them, because none generates videos. A folder counts as finished videos unless it has "
+        + "final_checkpoint/unet or checkpoints/checkpoint-N/unet"
 
     /// A setting of the command line under its declared name; nil if a value does not fit.
     private func checked(_ given: GivenSetting, as option: GeneratorOption) -> GivenSetting? {
