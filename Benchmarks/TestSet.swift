@@ -134,6 +134,10 @@ enum TestSetHash {
         // Explanatory texts and the extra image metrics change no score, so they are not hashed.
         var essential = definition
         (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
+        // Stored experiments on a user's files are found by a hash that has overall consistency among the default metrics.
+        if essential.id == "folder", let position = essential.metrics.firstIndex(of: "isim") {
+            essential.metrics.insert("overall_consistency", at: position)
+        }
         let content = Content(definition: essential, samples: portable, inputs: inputs)
         return SHA256.hex(of: try CanonicalJSON.text(content).utf8)
     }
