@@ -135,7 +135,9 @@ enum TestSetHash {
         var essential = definition
         (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
         // Stored experiments on a user's files are found by a hash that has overall consistency among the default metrics.
-        if essential.id == "folder", let position = essential.metrics.firstIndex(of: "isim") {
+        if ["folder", "videos"].contains(essential.id),
+            let position = essential.metrics.firstIndex(of: "isim")
+        {
             essential.metrics.insert("overall_consistency", at: position)
         }
         let content = Content(definition: essential, samples: portable, inputs: inputs)
