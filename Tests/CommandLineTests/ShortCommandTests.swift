@@ -135,9 +135,11 @@ struct ShortCommandTests {
         #expect(!metrics.contains("overall_consistency"))
     }
 
-    @Test(arguments: ["sweep clips --model still", "score split.csv"])
+    @Test(arguments: ["sweep clips --model still", "score videos"])
     func defaultAddsToTheDefaultMetrics(command: String) throws {
         let clips = try ClipsProject()
+        // The clips are too small for motion smoothness.
+        try clips.run("demo render --count 1 --category balls --out videos")
         func metrics(_ options: String) throws -> Set<String> {
             let words = "\(command) --weights demo \(options)".split(separator: " ").map(String.init)
             return Set(try clips.project.printed(words).metrics)
