@@ -121,6 +121,14 @@ enum TestSetHash {
         private enum CodingKeys: String, CodingKey { case definition, samples, inputs }
     }
 
+    /// The hash of a user's files has this list in place of their default metrics. Stored experiments are found by the hash, so the
+    /// list must not follow the defaults.
+    private static let metricsOfUserFiles = [
+        "temporal_flickering", "motion_smoothness", "dynamic_degree", "background_consistency",
+        "subject_consistency",
+        "object_consistency", "scene_consistency@vbench", "overall_consistency", "isim", "clipsim",
+    ]
+
     /// SHA-256 of the JSON with sorted keys. File paths do not count, only what the files hold.
     static func digest(definition: TestSetDefinition, samples: [Sample], inputs: [String]) throws -> String {
         let portable = samples.map { sample in
@@ -134,15 +142,15 @@ enum TestSetHash {
         // Explanatory texts and the extra image metrics change no score, so they are not hashed.
         var essential = definition
         (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
-        // Stored experiments on a user's files are found by a hash that has overall consistency among the default metrics.
-        if ["folder", "videos"].contains(essential.id),
-            let position = essential.metrics.firstIndex(of: "isim")
-        {
-            essential.metrics.insert("overall_consistency", at: position)
-        }
+        if TestSetDefinition.idsOfUserFiles.contains(definition.id) { essential.metrics = metricsOfUserFiles }
         let content = Content(definition: essential, samples: portable, inputs: inputs)
         return SHA256.hex(of: try CanonicalJSON.text(content).utf8)
     }
+}
+
+extension TestSetDefinition {
+    /// The ids of the test sets that consist of a user's own inputs, or of finished videos.
+    package static let idsOfUserFiles = ["folder", "videos"]
 }
 
 extension RGBImage {

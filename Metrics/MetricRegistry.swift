@@ -112,6 +112,11 @@ package enum MetricRegistry {
         return id == "all" || id == defaultGroup || groups.contains { $0.key == id }
     }
 
+    /// The ids of the metrics that some names ask for in particular, and not only as members of a group.
+    package static func idsOutsideGroups(in names: [String]) -> [String] {
+        names.filter { !isGroup($0) }.flatMap(ids)
+    }
+
     /// The name that stands for the default metrics of the test set in a list of metrics.
     package static let defaultGroup = "default"
 

@@ -73,7 +73,7 @@ extension PlanResolver {
     func withMetricsOfTestSet(_ metrics: [any Metric], names: [String], _ draft: Draft) throws -> ResolvedPlan
     {
         let resolved = try draft.complete(metrics)
-        let named = names.filter { !MetricRegistry.isGroup($0) }.flatMap(MetricRegistry.ids)
+        let named = MetricRegistry.idsOutsideGroups(in: names)
         let optional = metrics.filter { $0 is any SetMetric && !named.contains($0.descriptor.id) }
         let omissions = try optional.compactMap { metric -> Omission? in
             // A metric that is skipped for want of references keeps its column, and fails nothing.

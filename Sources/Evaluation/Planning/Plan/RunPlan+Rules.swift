@@ -87,7 +87,7 @@ extension RunPlan {
     ///
     /// - Parameter asked: names of metrics and groups.
     mutating func waiveWeights(unusedBy samples: [SampleRecord], asked: [String]) {
-        let named = asked.filter { !MetricRegistry.isGroup($0) }.flatMap(MetricRegistry.ids)
+        let named = MetricRegistry.idsOutsideGroups(in: asked)
         for (index, metric) in metrics.enumerated()
         where metric.unavailable != nil && !named.contains(metric.id) {
             if samples.allSatisfy({ lack(of: metric, on: $0) != nil }) { metrics[index].unavailable = nil }

@@ -28,7 +28,7 @@ extension RunPlan {
         }
 
         /// Whether the samples come from a manifest or folder of the user.
-        package var areUserFiles: Bool { ["folder", "videos"].contains(id) }
+        package var areUserFiles: Bool { TestSetDefinition.idsOfUserFiles.contains(id) }
     }
 }
 

@@ -62,8 +62,7 @@ extension PlanResolver {
 
     /// The metrics that the user has asked for by their own names. Defaults and members of groups stop no command.
     private static func named(_ metrics: [any Metric], in configuration: RunConfiguration) -> [MetricInfo] {
-        let ids = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }.flatMap(
-            MetricRegistry.ids)
+        let ids = MetricRegistry.idsOutsideGroups(in: configuration.chosenMetrics)
         return metrics.map(\.descriptor).filter { ids.contains($0.id) }.map { descriptor in
             var metric = descriptor.info
             metric.inputs = descriptor.inputs

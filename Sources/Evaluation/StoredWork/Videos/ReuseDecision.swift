@@ -55,7 +55,7 @@ package struct ReuseDecision {
             variants += try testSet.resolved.programs.map { try Self.variant($0, of: testSet, stores) }
         }
         storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
-        scoredInFloat32 = try work.reduce(0) { $0 + (try Self.countScoredOnlyInFloat32($1.resolved, stores)) }
+        scoredInFloat32 = try work.reduce(0) { $0 + (try Self.countScoredOnlyInFloat32($1, stores)) }
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
             throw WorkerError.rejected(
                 path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
@@ -94,54 +94,45 @@ package struct ReuseDecision {
         return plan.metrics.filter { $0.identityInFloat32 != nil }
     }
 
-    private static func countScoredOnlyInFloat32(_ resolved: ResolvedPlan, _ stores: [Store]) throws -> Int {
+    private static func countScoredOnlyInFloat32(_ work: Work, _ stores: [Store]) throws -> Int {
         func scoredVideos(_ metric: MetricInfo, identity: String?) throws -> Set<String> {
             Set(try stores.flatMap { try $0.contents(scoredIn: metric.id, weights: identity ?? "") })
         }
         var onlyInFloat32: Set<String> = []
-        for metric in metricsInInt16(of: resolved.plan) {
+        for metric in metricsInInt16(of: work.resolved.plan) {
             let inFloat32 = try scoredVideos(metric, identity: metric.identityInFloat32)
             guard !inFloat32.isEmpty else { continue }
             onlyInFloat32.formUnion(
                 inFloat32.subtracting(try scoredVideos(metric, identity: metric.identity)))
         }
         guard !onlyInFloat32.isEmpty else { return 0 }
-        return onlyInFloat32.intersection(resolved.contents + (try generatedContents(of: resolved, stores)))
-            .count
+        let plan = work.resolved.plan
+        let generated = try plan.variants.filter { $0.kind == .generated }.flatMap { variant in
+            try videos(of: variant, in: plan.arithmetic, work, stores).compactMap(\.storedContent)
+        }
+        return onlyInFloat32.intersection(work.resolved.contents + generated).count
     }
 
-    /// The hashes of the plan's generated videos, as far as they are stored.
-    private static func generatedContents(of resolved: ResolvedPlan, _ stores: [Store]) throws -> [String] {
-        let plan = resolved.plan
-        var contents: [String] = []
-        for variant in plan.variants where variant.kind == .generated {
-            let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
-            let keys = resolved.samples.flatMap { sample in
-                variant.seeds.map { seed in
-                    GenerationKey(
-                        generator: generator, sample: sample, seed: seed.stored, encoding: plan.encoding)
-                }
-            }
-            for store in stores {
-                let stored = try store.videos(generatedBy: generator)
-                contents += keys.compactMap { stored[$0]?.first?.file.sha256 }
-            }
-        }
-        return contents
+    private struct VideoState {
+        /// The SHA-256 of the video. It is nil unless a database has the video, and its file exists.
+        var storedContent: String?
+        var isInShard: Bool
+
+        var isStored: Bool { storedContent != nil }
     }
 
     /// Returns the state of a variant's video for each sample and seed of the whole plan.
     private static func videos(of variant: Variant, in arithmetic: String, _ work: Work, _ stores: [Store])
         throws
-        -> [(isStored: Bool, isInShard: Bool)]
+        -> [VideoState]
     {
         let plan = work.resolved.plan
         let generator = try variant.generatorHash(arithmetic: arithmetic)
-        var stored: Set<GenerationKey> = []
+        var contents: [GenerationKey: String] = [:]
         for store in stores {
-            for (key, videos) in try store.videos(generatedBy: generator)
-            where videos.contains(where: { PathKind(at: store.absolute($0.file.path)) != nil }) {
-                stored.insert(key)
+            for (key, videos) in try store.videos(generatedBy: generator) where contents[key] == nil {
+                contents[key] =
+                    videos.first { PathKind(at: store.absolute($0.file.path)) != nil }?.file.sha256
             }
         }
         let ofShard = work.shard.map { videos in
@@ -153,7 +144,7 @@ package struct ReuseDecision {
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: seed, encoding: plan.encoding)
                 let isInShard = ofShard?[sample.id, default: []].map(\.seed).contains(seed) ?? true
-                return (stored.contains(key), isInShard)
+                return VideoState(storedContent: contents[key], isInShard: isInShard)
             }
         }
     }
