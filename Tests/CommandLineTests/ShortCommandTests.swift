@@ -164,11 +164,20 @@ struct ShortCommandTests {
             var networks: [Cost]
         }
         let clips = try ClipsProject()
-        let words = ["score", "clips", "--metrics", "flicker,subject_consistency", "--dry-run"]
-        let online: DryRun = try clips.project.json(words)
-        let offline: DryRun = try clips.project.json(words + ["--offline"])
-        #expect(online.networks.map(\.network).contains("dino_vitb16"))
-        #expect(offline.networks.map(\.network) == ["pixels"])
+        func networks(_ options: [String], offlineVariable: String) throws -> [String] {
+            let words = [
+                "score", clips.project.path("clips"), "--out", clips.project.path("out"), "--dry-run",
+                "--json",
+            ]
+            let result = try Tool.run(
+                words + ["--metrics", "flicker,subject_consistency"] + options,
+                environment: ["HF_HUB_OFFLINE": offlineVariable])
+            return try JSONDecoder().decode(DryRun.self, from: Data(result.output.utf8)).networks.map(
+                \.network)
+        }
+        #expect(try networks([], offlineVariable: "").contains("dino_vitb16"))
+        #expect(try networks(["--offline"], offlineVariable: "") == ["pixels"])
+        #expect(try networks([], offlineVariable: "1") == ["pixels"])
     }
 
     @Test func defaultsThatImagesCannotSupportFailNoCommand() throws {

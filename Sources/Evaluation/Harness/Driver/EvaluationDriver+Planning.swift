@@ -61,7 +61,8 @@ extension EvaluationDriver {
         try resolvedPlans.requireNamedMetrics()
     }
 
-    private var mayDownload: Bool {
+    /// Whether neither `--offline` nor an environment variable forbids downloads.
+    var mayDownload: Bool {
         guard !context.isOffline else { return false }
         if let settings = context.downloads { return settings.offlineVariable == nil }
         return DownloadSettings.offlineVariable(in: ProcessInfo.processInfo.environment) == nil
@@ -100,7 +101,7 @@ extension EvaluationDriver {
     func asIfDownloaded(_ draft: Draft, _ request: RunConfiguration, _ resolver: PlanResolver) throws
         -> ResolvedPlan
     {
-        guard !draft.downloads.metrics.isEmpty, !context.isOffline else { return draft.resolved }
+        guard !draft.downloads.metrics.isEmpty, mayDownload else { return draft.resolved }
         var resolver = resolver
         resolver.hasStandInGenerators = draft.hasStandInGenerator
         return try self.plan.resolve(withStandIns(request), with: resolver)

@@ -62,7 +62,7 @@ extension EvaluationDriver {
         resolver.outline = outline
         var draft = try draft(request, resolver)
         try checkEncoder(for: draft.resolved)
-        if context.isOffline, !draft.hasStandInGenerator,
+        if !mayDownload, !draft.hasStandInGenerator,
             draft.resolved.plan.metrics.allSatisfy({ $0.unavailable == nil })
         {
             // Later sources in a list of weights have taken the place of all that is missing.
@@ -71,7 +71,7 @@ extension EvaluationDriver {
         let awaited = draft.downloads.metrics
         let complete = try asIfDownloaded(draft, request, resolver)
         var warnings = (outline.map { [$0.warning] } ?? []) + draft.resolved.settingWarnings
-        if context.isOffline, !draft.downloads.isEmpty {
+        if !mayDownload, !draft.downloads.isEmpty {
             let effect = draft.hasStandInGenerator ? "the command would fail" : "they would not be used"
             warnings.append(
                 "official weights are missing and downloads are off, so \(effect); "
