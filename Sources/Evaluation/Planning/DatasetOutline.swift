@@ -29,7 +29,8 @@ package struct DatasetOutline: TestSet {
     /// Makes `count` placeholder samples. Categories get their proportions in the release, or equal ones if it states none.
     private static func samples(_ count: Int, of definition: TestSetDefinition) -> [Sample] {
         let stated = definition.categories.map { $0.clips ?? 0 }
-        let sizes = stated.reduce(0, +) >= count ? stated : stated.map { _ in count }
+        let hasStatedSizes = stated.reduce(0, +) >= count
+        let sizes = hasStatedSizes ? stated : stated.map { _ in count }
         let shares = SampleDraw.shares(of: count, among: sizes)
         return zip(definition.categories, shares).flatMap { category, share in
             (0..<share).map { number in

@@ -19,7 +19,7 @@ package struct GeneratorInputs {
     var warnings: [String] {
         get throws {
             guard !generating.isEmpty else { return [] }
-            return try ((resolved.testSet as? FolderTestSet)?.promptWarnings ?? []) + cutPrompts
+            return try ((resolved.testSet as? FolderTestSet)?.promptWarnings ?? []) + truncationWarnings
                 + imageWarnings
         }
     }
@@ -41,17 +41,18 @@ package struct GeneratorInputs {
         }
     }
 
-    private var cutPrompts: [String] {
+    /// The warnings about prompts that are too long for a generator, which drops their ends.
+    private var truncationWarnings: [String] {
         get throws {
-            let cutting = generating.filter { $0.abilities?.cutsPrompts == true }
-            guard let abilities = cutting.first?.abilities else { return [] }
+            let truncatingVariants = generating.filter { $0.abilities?.cutsPrompts == true }
+            guard let abilities = truncatingVariants.first?.abilities else { return [] }
             let samples = resolved.samples.map(\.sample)
-            let negative = cutting.map(\.negativePrompt)
-            let cut = try abilities.cutPrompts(among: samples.compactMap(\.prompt) + negative)
-            let ids = samples.filter { cut.contains($0.prompt ?? "") }.map(\.id)
+            let negative = truncatingVariants.map(\.negativePrompt)
+            let truncatedPrompts = try abilities.cutPrompts(among: samples.compactMap(\.prompt) + negative)
+            let ids = samples.filter { truncatedPrompts.contains($0.prompt ?? "") }.map(\.id)
             let subjects = [
                 ids.isEmpty ? nil : "the prompt of \(count(ids)) (\(RunWarnings.listed(ids)))",
-                negative.contains(where: cut.contains) ? "the negative prompt" : nil,
+                negative.contains(where: truncatedPrompts.contains) ? "the negative prompt" : nil,
             ]
             return subjects.compactMap { $0.map(GeneratorAbilities.warning(ofCut:)) }
         }

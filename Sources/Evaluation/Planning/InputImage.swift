@@ -20,19 +20,23 @@ final class InputImage {
     private let read: (Sample) throws -> RGBImage
 
     init(of sample: Sample, in testSet: any TestSet, read: @escaping (Sample) throws -> RGBImage) {
-        (self.sample, self.testSet, self.read) = (sample, testSet, read)
+        self.sample = sample
+        self.testSet = testSet
+        self.read = read
     }
 
     private(set) lazy var pixels: Pixels? = {
         if let file = sample.image {
             return (try? ImageFacts.of(file)).map { Pixels(hash: nil, width: $0.width, height: $0.height) }
         }
-        func look() throws -> Pixels {
+        func measure() throws -> Pixels {
             let image = try read(sample)
             return Pixels(hash: image.contentHash, width: image.width, height: image.height)
         }
-        guard let stamp = testSet.stamp(ofInput: sample, by: I2VBenchVersion.text) else { return try? look() }
-        return try? FileDigests.current.fact(stamp, find: look)
+        guard let stamp = testSet.stamp(ofInput: sample, by: I2VBenchVersion.text) else {
+            return try? measure()
+        }
+        return try? FileDigests.current.fact(stamp, find: measure)
     }()
 }
 

@@ -56,7 +56,8 @@ package final class MachineSpeed {
     private static func measureDevice() throws -> Double {
         var width = 512
         while true {
-            let (layers, graph) = (8, DeviceGraph(capacity: 1, followsPrecision: true))
+            let layers = 8
+            let graph = DeviceGraph(capacity: 1, followsPrecision: true)
             // With this scale, the layers neither overflow nor produce denormals.
             let matrix = Tensor.noise([width, width], key: 1, scale: (3 / Float(width)).squareRoot())
             let linear = Linear(weight: matrix, bias: nil)
@@ -78,18 +79,20 @@ package final class MachineSpeed {
     package static func secondsPerPixel(decoding path: String, frames: Int, lanes: Int) throws -> Double {
         // The first reader of a process loads the codecs.
         _ = try MediaDecoder().head(of: path)
-        let each = try Parallel.map(lanes, lanes: lanes) { _ in
+        let costOfEachLane = try Parallel.map(lanes, lanes: lanes) { _ in
             let start = ContinuousClock.now
             let reader = try VideoReader(path: path)
-            // The first frame is far slower than the others: it builds on none, and those after it are begun meanwhile.
+            // The first frame takes far longer than the others, so it is timed separately.
             _ = try reader.next()
-            let first = ContinuousClock.now
+            let afterFirstFrame = ContinuousClock.now
             while reader.frameCount < 16, try reader.next() != nil {}
-            let further = (ContinuousClock.now - first) / max(1, reader.frameCount - 1)
+            let timePerLaterFrame = (ContinuousClock.now - afterFirstFrame) / max(1, reader.frameCount - 1)
+            let timePerVideo = afterFirstFrame - start + timePerLaterFrame * (frames - 1)
             let pixels = frames * reader.properties.width * reader.properties.height
-            return (first - start + further * (frames - 1)) / .seconds(1) / Double(max(1, pixels))
+            return timePerVideo / .seconds(1) / Double(max(1, pixels))
         }
-        // A run takes a fifth longer: it holds its frames in batches, and compares them.
-        return 1.2 * each.reduce(0, +) / Double(lanes) / Double(lanes)
+        // The first division gives the mean, and the second accounts for the lanes working in parallel. A real run takes a
+        // fifth longer, because it also batches and compares the frames.
+        return 1.2 * costOfEachLane.reduce(0, +) / Double(lanes) / Double(lanes)
     }
 }

@@ -47,13 +47,16 @@ extension PlanResolver {
 
         guard let prescribed = plan.testSet.clipStride else { return facts }
         let models = clips.variants.variants.filter(\.variant.competes)
-        for alike in models.grouped(by: \.abilities?.frameStride) {
-            guard let stride = alike[0].abilities?.frameStride, stride != Double(prescribed) else { continue }
+        for modelsOfStride in models.grouped(by: \.abilities?.frameStride) {
+            guard let stride = modelsOfStride[0].abilities?.frameStride, stride != Double(prescribed) else {
+                continue
+            }
             let kind = ScoreFact.Kind.otherStride(stride)
-            let titles = alike.map(\.variant.withShownTitle.title)
-            let owners = alike.count < models.count ? " of \(RunWarnings.listed(titles))" : ""
+            let titles = modelsOfStride.map(\.variant.withShownTitle.title)
+            let owners = modelsOfStride.count < models.count ? " of \(RunWarnings.listed(titles))" : ""
             let note = "the protocol cuts at stride \(prescribed), but \(kind.text(owners: owners))"
-            facts.append(ScoreFact(kind, variants: alike.map(\.variant.id), metrics: metrics, note: note))
+            facts.append(
+                ScoreFact(kind, variants: modelsOfStride.map(\.variant.id), metrics: metrics, note: note))
         }
         return facts
     }

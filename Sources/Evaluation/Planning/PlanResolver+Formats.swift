@@ -60,7 +60,10 @@ extension PlanResolver {
         plan.findings.originals = originals.unlessEmpty
     }
 
-    /// Warns of comparisons that will get no verdict because the formats differ, before days are spent on generating.
+    /// Warns of comparisons that will get no verdict because the videos' formats differ, before days are spent on generating.
+    ///
+    /// It predicts each variant's size, length, frame rate and compression: from the model's settings, or from its first
+    /// finished video. `Doubt.foreseen` then applies the same rules as the report will.
     func foreseenDoubts(in plan: RunPlan, _ clips: PlannedClips) throws -> [Note] {
         guard plan.variants.contains(where: { $0.kind == .generated }),
             plan.variants.count(where: \.competes) > 1
@@ -83,7 +86,7 @@ extension PlanResolver {
             let first = clips.frames.videos.first { $0.address.variantIndex == position }
             if let path = first?.path { header = try reader.headerWithLength(of: path) }
 
-            // In a dry run, the originals stand for their copies.
+            // A dry run has not converted the videos, so the size and length come from the protocol instead of the file.
             let conversion = variant.generator?.settings[Variant.protocolSetting]
             if let rule = ComparisonProtocol.all.first(where: { $0.id == conversion }) {
                 header = VideoHeader(

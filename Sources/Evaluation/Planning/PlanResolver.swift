@@ -9,7 +9,14 @@ import Media
 import Metrics
 import Tensor
 
-/// Turns a configuration into a plan, in four steps: sources, variants, reference clips, and the plan itself.
+/// Turns the options for one test set into a `ResolvedPlan`, which has everything that is needed to run it.
+///
+/// 1. `RunSources` reads the samples, finished videos and reference videos, and matches them with each other.
+/// 2. `PlannedVariants` lists the models with their settings.
+/// 3. `PlannedClips` decides which frames of the reference videos each video is compared with.
+/// 4. `RunPlan` records all that as plain values for the database.
+///
+/// Steps 3 and 4 depend on the metrics. They are repeated if an optional metric turns out to be impossible and is dropped.
 public struct PlanResolver: Sendable {
     let testSetRegistry: TestSetRegistry
     let locator: WeightLocator

@@ -24,18 +24,18 @@ package struct PlannedDesign {
     /// - Parameter mayBeAbsent: whether the variant may belong to another test set of the sweep.
     private mutating func markBaseline(_ name: String, mayBeAbsent: Bool) throws {
         let designed = variants.map(\.variant).filter(\.competes)
-        let found = Self.variants(called: name, among: designed)
-        if found.count == 1, let index = variants.firstIndex(where: { $0.variant.id == found[0].id }) {
+        let matches = Self.variants(called: name, among: designed)
+        if matches.count == 1, let index = variants.firstIndex(where: { $0.variant.id == matches[0].id }) {
             variants[index].variant.isBaseline = true
             return
         }
 
-        let known = (found.isEmpty ? designed : found).map { "“\($0.id)”" }
+        let known = (matches.isEmpty ? designed : matches).map { "“\($0.id)”" }
         let choices = (known.prefix(8) + (known.count > 8 ? ["…"] : [])).joined(separator: ", ")
-        guard found.isEmpty, mayBeAbsent else {
+        guard matches.isEmpty, mayBeAbsent else {
             throw RunnerError.option(
                 "--baseline", expected: "the name or the levels of one variant", found: name,
-                advice: (found.isEmpty ? "The variants are " : "It fits ") + choices + ".")
+                advice: (matches.isEmpty ? "The variants are " : "It fits ") + choices + ".")
         }
         notes.append("the baseline “\(name)” is not among this test set's variants, \(choices)")
     }
@@ -59,13 +59,25 @@ package struct PlannedDesign {
         }
 
         let folder = name.standardizedPath.fileName
+        func hasExactName(_ index: Int) -> Bool { all[index].id == name || titles[index] == name }
+        func hasAllLevels(_ index: Int) -> Bool {
+            !assignments.isEmpty && assignments.allSatisfy { has(all[index], $0) }
+        }
+        func hasValue(_ index: Int) -> Bool {
+            described(all[index]).contains { isSame($0.level ?? $0.value, name) }
+        }
+        func hasFolder(_ index: Int) -> Bool {
+            all[index].id == folder || described(all[index]).contains { $0.value == folder }
+        }
+        func isRequestedFullModel(_ index: Int) -> Bool {
+            Spelling(name) == Spelling("full") && all[index].ablation == Ablation()
+        }
+        func hasSimilarName(_ index: Int) -> Bool {
+            [all[index].id, titles[index]].map(Spelling.init).contains(Spelling(folder))
+        }
+
         let rules: [(Int) -> Bool] = [
-            { all[$0].id == name || titles[$0] == name },
-            { index in !assignments.isEmpty && assignments.allSatisfy { has(all[index], $0) } },
-            { described(all[$0]).contains { isSame($0.level ?? $0.value, name) } },
-            { all[$0].id == folder || described(all[$0]).contains { $0.value == folder } },
-            { Spelling(name) == Spelling("full") && all[$0].ablation == Ablation() },
-            { [all[$0].id, titles[$0]].map(Spelling.init).contains(Spelling(folder)) },
+            hasExactName, hasAllLevels, hasValue, hasFolder, isRequestedFullModel, hasSimilarName,
         ]
         return rules.lazy.map { all.indices.filter($0).map { all[$0] } }.first { !$0.isEmpty } ?? []
     }

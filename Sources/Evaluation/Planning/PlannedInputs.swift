@@ -71,10 +71,11 @@ package struct PlannedInputs {
     ///
     /// - Parameter content: SHA-256 of its file.
     package func scored(_ video: RunVideo, at path: String, content: String) -> ScoredFile {
-        let isFound = resolved.plan.variants[video.variantIndex].kind == .imported
-        // A custom generator tells the rate of its arrays; other people's have the test set's.
-        let rate = isFound ? nil : video.file?.framesPerSecond
-        let name = isFound ? path.withoutEnding : video.sample
+        let isImported = resolved.plan.variants[video.variantIndex].kind == .imported
+        // Arrays and folders of frames state no frame rate. A custom generator reports one; imported videos get that of the
+        // test set.
+        let rate = isImported ? nil : video.file?.framesPerSecond
+        let name = isImported ? path.withoutEnding : video.sample
         return ScoredFile(
             content: content,
             assumedRate: MediaPath(path).canStateFrameRate
@@ -96,12 +97,12 @@ package struct PlannedInputs {
             let shared = sampleRecord(video.sample)
             var stored = shared.sample
             stored.video = nil
-            var usual = VideoInputs(shared)
+            var inputsOfSample = VideoInputs(shared)
             var values = inputs(of: video).values
             values.clip = nil
-            usual.movement = readsMovement ? stored.requestedMovement : values.movement
-            guard values != usual else { continue }
-            if values.movement != usual.movement {
+            inputsOfSample.movement = readsMovement ? stored.requestedMovement : values.movement
+            guard values != inputsOfSample else { continue }
+            if values.movement != inputsOfSample.movement {
                 movements[video.sample] = movements[video.sample] ?? values.movement
             }
             lines.append(

@@ -1,4 +1,7 @@
-/// The videos that the plans of one command generate, so that estimates count a shared video once.
+/// Collects the videos and scores that the plans of one command will produce, so that time estimates count each only once.
+///
+/// Two test sets of a sweep may share a sample and a model. The video is then generated for the first and reused for the
+/// second.
 package struct PlannedVideos {
     /// The videos of a plan that earlier plans generate, and the scores that those compute for them.
     package struct Shared {
@@ -29,6 +32,7 @@ package struct PlannedVideos {
         guard !scores.isEmpty else { return shared }
         for video in try Self.videos(of: resolved) {
             guard let columns = scores[video.key] else { continue }
+            // These videos have no rows in the database yet, so they get the ids -1, -2 and so on.
             let number = Int64(-1 - shared.videos.count)
             shared.videos.append(
                 RunVideo(

@@ -31,7 +31,8 @@ extension FeatureExtractors {
     }
 }
 
-/// The weights of the networks of one extractor.
+/// Opens the weight files of one feature extractor's networks. It checks that they load and do not change during the run, and
+/// tells a damaged download, which only disables its metrics, from a bad file of the user's, which is an error.
 private final class PlannedWeights: Sendable {
     private struct File {
         let network: String

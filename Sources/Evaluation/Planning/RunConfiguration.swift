@@ -127,7 +127,10 @@ public struct ChosenGenerator: Sendable, Hashable {
         /// Line number, starting at 1.
         package var line: Int
 
-        package init(file: String, line: Int) { (self.file, self.line) = (file, line) }
+        package init(file: String, line: Int) {
+            self.file = file
+            self.line = line
+        }
     }
 
     /// Id in the registry, or the path or name of a program that makes videos.
@@ -153,8 +156,12 @@ public struct ChosenGenerator: Sendable, Hashable {
         _ id: String, name: String? = nil, options: GeneratorOptionValues? = nil, weights: String? = nil,
         negativePrompt: String? = nil, place: Place? = nil
     ) {
-        (self.id, self.name, self.options) = (id, name, options)
-        (self.weights, self.negativePrompt, self.place) = (weights, negativePrompt, place)
+        self.id = id
+        self.name = name
+        self.options = options
+        self.weights = weights
+        self.negativePrompt = negativePrompt
+        self.place = place
     }
 }
 

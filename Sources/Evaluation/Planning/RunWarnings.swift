@@ -86,11 +86,12 @@ package struct RunWarnings {
         }
         let samples = samples(meantFor: metric)
         let lacking = samples.filter { plan.lack(of: metric, on: $0) != nil }
-        return lacking.grouped { plan.lack(of: metric, on: $0) }.compactMap { alike in
-            guard let reason = plan.lack(of: metric, on: alike[0]) else { return nil }
+        return lacking.grouped { plan.lack(of: metric, on: $0) }.compactMap { withSameReason in
+            guard let reason = plan.lack(of: metric, on: withSameReason[0]) else { return nil }
             let which =
-                alike.count == samples.count
-                ? "" : " for \(alike.count) of \(samples.count) samples (\(Self.listed(alike.map(\.id))))"
+                withSameReason.count == samples.count
+                ? ""
+                : " for \(withSameReason.count) of \(samples.count) samples (\(Self.listed(withSameReason.map(\.id))))"
             let isScore = resolved.testSet.finished != nil
             let why = isScore ? reason.description : reason.descriptionForTestSet
             return Problem(metric: metric.id, text: "will be skipped\(which): \(why)", topic: .skip(reason))

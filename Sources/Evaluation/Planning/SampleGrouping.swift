@@ -1,7 +1,11 @@
 import Benchmarks
 import Statistics
 
-/// Decides which samples of a run are resampled together.
+/// Decides which samples of a run are related, so that significance tests resample them together as one group.
+///
+/// Two prompts with the same input image, for example, are no independent evidence. Each `Source` gives one reason for such a
+/// relation, and the groups of all sources are merged. A doubtful source is skipped if it would leave too few groups for a
+/// test.
 package struct SampleGrouping {
     /// One reason for samples to be related, such as a shared input image.
     private struct Source {
@@ -36,7 +40,9 @@ package struct SampleGrouping {
             let joined = RelatedSamples.groups([groups, source.groups])
             // A manifest that puts every sample in a group has said which samples are independent.
             let isOverruled = areDeclared && source.name != Self.manifestSource
-            if count(joined) < needed, isOverruled || source.mayBeClasses { continue }
+            let isDoubtful = isOverruled || source.mayBeClasses
+            let leavesTooFewGroups = count(joined) < needed
+            if leavesTooFewGroups, isDoubtful { continue }
             groups = joined
             used.append(source.name)
         }

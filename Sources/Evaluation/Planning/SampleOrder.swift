@@ -8,7 +8,10 @@ package enum SampleOrder {
     /// It depends on the seed and on the names of samples and categories, not on how they are listed.
     package static func of(_ samples: [Sample], seed: UInt64) -> [String] {
         func draw(_ name: String) -> UInt64 { SampleSeed.derive(planSeed: seed, sampleID: name) }
+        // Each category is shuffled and spread evenly over the positions 0 to 1. Sorting by position then interleaves the
+        // categories.
         let spread = Dictionary(grouping: samples, by: \.category).flatMap { category, categorySamples in
+            // The upper 53 bits give a random number from 0 to 1.
             let offset = Double(draw("category order/\(category)") >> 11) * 0x1p-53
             // A sample is `cats/tom` in a folder and `tom` in a manifest, and must have the same place in both.
             let shuffled =

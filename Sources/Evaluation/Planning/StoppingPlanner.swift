@@ -2,6 +2,10 @@ import Analysis
 import Metrics
 
 /// Turns `--until-decided` into the stopping rule of a plan, and rejects what the rule cannot do soundly.
+///
+/// With that option, a run takes the samples in random order, and stops as soon as the comparisons between models have verdicts
+/// in the named metrics. Distribution metrics such as FVD change with the number of videos, so a kernel distance of the same
+/// features decides in their place.
 struct StoppingPlanner {
     private static let option = "--until-decided"
 

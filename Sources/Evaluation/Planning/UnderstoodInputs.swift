@@ -82,9 +82,9 @@ package struct UnderstoodInputs: Sendable {
                 let path = clips.file(at: video.key), let sample = samples[video.address.sample],
                 !clips.isPreparedByTestSet(sample),
                 let header = try video.expected ?? video.path.flatMap({ try reader.header(of: $0) }),
-                let theirs = try reader.header(of: path), header.size != theirs.size
+                let referenceHeader = try reader.header(of: path), header.size != referenceHeader.size
             else { continue }
-            misfits.append("\(path) is \(theirs.size), and its video \(header.size)")
+            misfits.append("\(path) is \(referenceHeader.size), and its video \(header.size)")
         }
         guard let example = misfits.first else { return nil }
         let metrics = plan.metrics.filter { $0.neededInputs.contains(.realClip) }.map(\.id)

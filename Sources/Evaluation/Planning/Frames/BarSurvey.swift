@@ -28,22 +28,25 @@ package struct BarSurvey {
         notes = [resolved.plan.hashed.frames?.noteOnInputBars].compactMap(\.self)
         for (position, variant) in resolved.plan.variants.enumerated() where variant.kind == .imported {
             let videos = Self.chosenVideos(of: position, in: resolved).filter { video in
-                (try? decoder?.check(video.path, content: FileHash.of(video.path))) != nil || decoder == nil
+                guard let decoder else { return true }
+                // The check throws for a file that has crashed the decoder before.
+                return (try? decoder.check(video.path, content: FileHash.of(video.path))) != nil
             }
             let pictures = Parallel.map(videos.count) { try? Self.picture(of: videos[$0]) }
+            // Bars that the input image already has belong to the scene, so they are not reported.
             let barred = videos.indices.filter { index in
                 pictures[index] != nil
                     && samples[videos[index].sample]?.pictureOfInput(in: resolved.testSet) == nil
             }
             guard let first = barred.first, let picture = pictures[first] else { continue }
-            let found =
+            let finding =
                 "\(variant.id): bars in \(barred.count) of \(CountText.text(videos.count, "checked video")), such as "
                 + "around \(picture) in \(videos[first].path.fileName)"
             if videos[first].crop == .auto {
-                notes.append("\(found); --crop auto will remove them")
+                notes.append("\(finding); --crop auto will remove them")
             } else {
                 warnings.append(
-                    "\(found); they raise flickering and consistency scores, and --crop auto removes them")
+                    "\(finding); they raise flickering and consistency scores, and --crop auto removes them")
             }
         }
     }
@@ -74,8 +77,9 @@ package struct BarSurvey {
             pixels = frame.width * frame.height
         }
         guard let picture = detector.picture else { return nil }
-        return video.crop == .auto || picture.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
-            ? picture : nil
+        if video.crop == .auto { return picture }
+        let areBarsNotable = picture.percentOfBars(amongPixels: pixels) >= FrameCrop.notableBars
+        return areBarsNotable ? picture : nil
     }
 }
 

@@ -63,7 +63,8 @@ extension CommonFormat {
 
     /// Returns the lowest rate of the videos, or a fraction of it at which the other videos can be read in more even steps.
     ///
-    /// Taking 16 of 24 frames in a second alternates between steps of one and two frames. That would be judged as the model's jerk.
+    /// For example, videos at 16 and 24 fps get 8 fps. Taking 16 of 24 frames would alternate between steps of one and two
+    /// frames, and metrics would blame the model for that jerky motion.
     private static func commonRate(of videos: [Video]) -> Double {
         let lowest = videos.map(\.rate).reduce(.infinity, min)
         let seconds = videos.map { Double($0.format.frames - 1) / $0.rate }.reduce(.infinity, min)
@@ -148,12 +149,13 @@ extension CommonFormat {
         var best = candidates[0]
         var leastDistance = ImagePattern.unrelatedDistance
         for extent in candidates {
-            let own = image.pattern(
+            let videoPattern = image.pattern(
                 width: min(1, 1 / extent.width), height: min(1, 1 / extent.height), at: extent.position)
-            let other = firstImage.pattern(
+            let firstPattern = firstImage.pattern(
                 width: min(1, extent.width), height: min(1, extent.height), at: extent.position)
             // Models crop the centre, so another position has to fit much better.
-            let distance = own.distance(toNearestOf: [other]) * (extent.position == 0.5 ? 1 : 2)
+            let isCentral = extent.position == 0.5
+            let distance = videoPattern.distance(toNearestOf: [firstPattern]) * (isCentral ? 1 : 2)
             if distance < leastDistance {
                 best = extent
                 leastDistance = distance

@@ -141,19 +141,19 @@ extension CommonProtocol {
         let selection = planner.frames.selection(of: address)
         let crop = selection.crop
         guard let rate = selection.rate ?? fileRate else { return }
-        let found = try reader.fact("picture within \(crop?.description ?? "all")", of: path) {
+        let inspection = try reader.fact("picture within \(crop?.description ?? "all")", of: path) {
             try Self.inspect(path, within: crop)
         }
         // A central crop would cut through the panels, so that nobody would notice them any more.
-        guard let found, found.frames > 1, found.findings.panel == nil else { return }
+        guard let inspection, inspection.frames > 1, inspection.findings.panel == nil else { return }
 
-        let area = found.findings.insideBars ?? found.area
-        let format = FrameReduction.Format(width: area.width, height: area.height, frames: found.frames)
+        let area = inspection.findings.insideBars ?? inspection.area
+        let format = FrameReduction.Format(width: area.width, height: area.height, frames: inspection.frames)
         let video = CommonFormat.Video(format: format, rate: rate) {
             try? VideoReader(path: path).next()?.cropped(to: .window(area), of: path)
         }
         members[address.sample, default: []].append(
-            Member(address: address, picture: found.findings.insideBars, video: video))
+            Member(address: address, picture: inspection.findings.insideBars, video: video))
     }
 
     private static func inspect(_ path: String, within crop: FrameCrop?) throws -> Inspection {
@@ -248,8 +248,8 @@ extension CommonProtocol {
         let brief =
             "the common protocol kept \(kept); it dropped up to \(frames) % of a model's frames and \(pixels) % of its "
             + "pixels, which can hide flicker"
-        let losers = losses.filter { $0.percentOfFrames + $0.percentOfPixels > 0 }
-        let details = losers.map { "\($0.model): \($0.percentOfFrames) % and \($0.percentOfPixels) %" }
+        let actualLosses = losses.filter { $0.percentOfFrames + $0.percentOfPixels > 0 }
+        let details = actualLosses.map { "\($0.model): \($0.percentOfFrames) % and \($0.percentOfPixels) %" }
         return .changingAll(
             details.isEmpty ? brief : "\(brief) (\(details.joined(separator: "; ")))", brief: brief)
     }

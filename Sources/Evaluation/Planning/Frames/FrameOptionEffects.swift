@@ -1,9 +1,10 @@
 import Analysis
 import Metrics
 
-/// Works out which metrics each frame option of a plan changes.
+/// Works out which metrics each frame option of a plan, such as `--crop` or `--fps`, changes, and words that as notes.
 ///
-/// A report must not state a protocol that was not followed: FID reads the first frame even with `--conditioning-frames 1`.
+/// An option seldom affects all metrics. For example, `--conditioning-frames 1` makes PSNR skip the first frame, but FID still
+/// reads it. The report therefore names the affected metrics with each option.
 package struct FrameOptionEffects {
     /// One option with its value, and the variants and metrics that it affects.
     private struct Use {
@@ -36,9 +37,9 @@ package struct FrameOptionEffects {
     /// because it may still have answered a `ClipQuestion` or decided a verdict.
     package var notes: [Note] {
         let effective = uses.filter { !$0.metrics.isEmpty }.grouped { [$0.variants, $0.metrics] }
-        return effective.map { alike -> Note in
-            let use = alike[0]
-            let words = alike.map(\.words).joined(separator: " ")
+        return effective.map { usesOfNote -> Note in
+            let use = usesOfNote[0]
+            let words = usesOfNote.map(\.words).joined(separator: " ")
             let changesAll = use.metrics.count == plan.metrics.count
             let scope = changesAll ? "all metrics" : use.metrics.joined(separator: ", ")
             return .changing(
@@ -59,8 +60,9 @@ package struct FrameOptionEffects {
         guard metric.program == nil else { return false }
         let readsPairs = metric.neededInputs.contains(.realClip)
         let readsSet = metric.neededInputs.contains(.referenceSet)
-        // The samples' own videos are cut like those of pairs. A separate set is only cropped and thinned.
-        let readsClips = readsPairs || readsSet && plan.hashed.cuts != nil
+        // A plan with `cuts` takes its reference set from the samples' own videos, aligned as for paired metrics. Any other set
+        // is only cropped and thinned out.
+        let readsClips = readsPairs || (readsSet && plan.hashed.cuts != nil)
         let isCutByTime = plan.hashed.cuts?.rules[variantIndex].stride == nil
 
         switch option {
@@ -68,7 +70,7 @@ package struct FrameOptionEffects {
             return true
         case .fps:
             let isTimed = (try? MetricRegistry.metric(metric.id))?.descriptor.dependsOnFrameRate == true
-            return isTimed || readsPairs || readsClips && isCutByTime
+            return isTimed || readsPairs || (readsClips && isCutByTime)
         case .conditioningFrames, .lastConditioningFrames:
             return readsPairs && !metric.id.hasSuffix("with-first")
         case .align, .referenceOffset:

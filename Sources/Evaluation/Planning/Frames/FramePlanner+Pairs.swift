@@ -5,7 +5,11 @@ import Foundation
 import Hashing
 import Media
 
-/// How one video is aligned with its reference video.
+/// How one video is aligned with its reference video. The two together are called a pair.
+///
+/// The pace is the number of reference frames that one frame of the video spans: at a pace of 3, frames 0, 1 and 2 are compared
+/// with the real frames 0, 3 and 6. It usually follows from the lengths and frame rates of the two. A custom model may reveal
+/// these only with its finished videos, so its pairs have a pending rule, which is applied then.
 struct PlannedPair: Sendable {
     /// The rule that decides the pace after a custom model has generated the video.
     enum PendingRule { case ratesAlone, lengthsAndRates }
@@ -47,7 +51,8 @@ struct PlannedPair: Sendable {
 
     /// Identifies the frames that a video is compared with, also before it exists. It is empty for the default.
     var id: String {
-        // Stored scores without this mark have never been checked, so they must not pass for ones that raised no question.
+        // A custom model's videos are checked for a `ClipQuestion` during the run. The mark keeps scores that were stored
+        // without that check from being reused as if they had passed it.
         let mark = isCheckedLater ? " checked" : ""
         guard let pendingRule else { return FramePairing(selection, step: pace.step).id + mark }
         let rule = pendingRule == .ratesAlone ? "rates" : "lengths and rates"
@@ -108,6 +113,8 @@ extension FramePlanner {
             pair.pace = .stride(pair.selection.referenceStride ?? 1)
             defer { result.pairs[video.address] = pair }
 
+            // If the rule for cutting this variant's clips has a stride, no rates need to be read. The exception is a real
+            // video that is exactly as long as the generated one: it may count as cut already, and then has stride 1.
             if let cuts = clips.cuts, let stride = cuts.rules[variantIndex].stride {
                 var length = cuts.rules[variantIndex].frames
                 if cuts.rules[variantIndex].acceptsCutVideos == true {
@@ -151,6 +158,9 @@ extension FramePlanner {
         return result
     }
 
+    /// Stores the size, rate and length of the video and of its reference video in `pair`, after the user's options for rates
+    /// and crops. Counting frames is slow, so it is done only if the rates alone do not decide the pace.
+    ///
     /// - Parameter findsBars: whether the size has to be that of the picture which `--crop auto` keeps.
     private func readHeaders(
         of video: Video, and path: String, into pair: inout PlannedPair, _ cuts: CutRules?, findsBars: Bool,
@@ -173,7 +183,8 @@ extension FramePlanner {
                 rate: frames.selection(ofReference: try? FileHash.of(path)).referenceRate,
                 crop: selection.referenceCrop)
         }
-        if header.rate != real.rate || header.rate == nil || video.isCustom {
+        let hasEqualKnownRates = header.rate != nil && header.rate == real.rate
+        if !hasEqualKnownRates || video.isCustom {
             header.frames = try header.frames ?? video.path.flatMap { try reader.length(of: $0) }
             if source == nil {
                 let limit = header.frames.map {
@@ -188,6 +199,10 @@ extension FramePlanner {
         pair.inputFrame = source?.inputFrame ?? 0
     }
 
+    /// Sets the pace of a pair unless `--align index` or `--reference-stride` has set it.
+    ///
+    /// `--align time` uses the ratio of the frame rates. Otherwise lengths and rates decide. If they leave the pace `open`
+    /// (undecided), the test set's protocol or the model's own stride settles it; without either, the user is asked later.
     private static func decidePace(
         of pair: inout PlannedPair, _ video: Video, name: String, hasProtocol: Bool
     ) throws {
@@ -280,6 +295,7 @@ extension VideoHeader {
 extension ReferenceWindow.Size {
     /// Whether the aspect ratios differ by more than rounding a side explains.
     package func hasOtherShape(than other: Self) -> Bool {
+        // The cross products are equal for equal aspect ratios. A difference of 2 % is tolerated.
         let products = [width * other.height, height * other.width].sorted()
         return 100 * products[1] > 102 * products[0]
     }

@@ -6,6 +6,10 @@ import Media
 import Metrics
 
 /// Decides, when a plan is made, which frames of each video and of its reference video are compared.
+///
+/// It lists all videos of the plan, and gives each variant a `FrameSelection` from options such as `--crop` and `--fps`. It
+/// then adds the frame rates that manifests state, the reductions of `--protocol common`, and the bars (plain borders) of input
+/// images. The result is `frames`.
 struct FramePlanner: Sendable {
     /// A video of the plan.
     struct Video: Sendable {
@@ -57,12 +61,14 @@ struct FramePlanner: Sendable {
             Self.videos(of: $1, at: $0, samples: ids, variants.settings)
         }
         try check(configuration, plannedVariants.map(\.variant), testSet)
-        // Where all clips are cut by a stated stride, the rates of a test set would only change the plan's hash.
+        // Rates in the plan change its hash. Those of the test set's own videos are therefore recorded only if some variant has
+        // no stated stride, so that the rates decide which real frames it is compared with.
         let needsRates = zip(plannedVariants, frames.variants).contains { planned, selection in
             let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
-            return selection.alignment == .time || planned.variant.competes && !hasStride
+            return selection.alignment == .time || (planned.variant.competes && !hasStride)
         }
-        let readsOwnRates = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty && needsRates
+        let usesTestSetVideos = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty
+        let readsOwnRates = usesTestSetVideos && needsRates
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
@@ -171,7 +177,7 @@ struct FramePlanner: Sendable {
     /// Records the frame rates in a manifest's column `fps`. A rate that equals the file's own is ignored, so no key changes.
     private mutating func takeRates(ofVideos found: [Sample], references: [Sample]) throws {
         var reader = VideoHeader.Reader(makeDecoder)
-        var replaced = 0
+        var replacedRateCount = 0
         func rates(of samples: [Sample]) throws -> [String: Double] {
             var rates: [String: Double] = [:]
             for sample in samples {
@@ -180,22 +186,24 @@ struct FramePlanner: Sendable {
                     guard let stated = try reader.header(of: path)?.rate,
                         FrameSelection.areDifferent(stated, rate)
                     else { continue }
-                    replaced += 1
+                    replacedRateCount += 1
                 }
                 rates[path] = rate
             }
             return rates
         }
-        let needed = videos.filter { frames.variants[$0.address.variantIndex].rate == nil }
-        let paths = Set(needed.compactMap(\.path))
+        let videosWithoutRate = videos.filter { frames.variants[$0.address.variantIndex].rate == nil }
+        let paths = Set(videosWithoutRate.compactMap(\.path))
         let foundRates = try rates(of: found.filter { $0.video.map(paths.contains) ?? false })
-        for video in needed { frames.rates[video.address.key] = video.path.flatMap { foundRates[$0] } }
-        for (path, rate) in try rates(of: frames.shared.referenceRate == nil ? references : []).sorted(by: <)
-        {
+        for video in videosWithoutRate {
+            frames.rates[video.address.key] = video.path.flatMap { foundRates[$0] }
+        }
+        let referenceRates = try rates(of: frames.shared.referenceRate == nil ? references : [])
+        for (path, rate) in referenceRates.sorted(by: <) {
             if let content = try? FileHash.of(path) { frames.referenceRates[content] = rate }
         }
-        guard replaced > 0 else { return }
-        let files = CountText.text(replaced, "file states", "files state")
+        guard replacedRateCount > 0 else { return }
+        let files = CountText.text(replacedRateCount, "file states", "files state")
         notes.append(.routine("the manifest's column “fps” replaces the frame rate that \(files)"))
     }
 

@@ -110,6 +110,7 @@ package struct FrameView: Sendable, Equatable {
     package func takes(_ frame: Int) -> Bool {
         if let reduction { return reduction.keeps(sourceFrame: frame) }
         guard let thinning else { return true }
+        // The frame is kept if it is the one that the nearest position of the thinned video maps to.
         return thinning.referenceFrame(for: Int((Double(frame) / thinning.step).rounded())) == frame
     }
 }

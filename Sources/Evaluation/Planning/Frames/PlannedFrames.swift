@@ -1,4 +1,7 @@
 /// The `FrameSelection` of every video of a plan. A plan omits it if all videos have the default selection.
+///
+/// A selection says which frames and pixels of a video are scored, from options such as `--crop`, `--fps` and
+/// `--reference-stride`. Each variant has one, and `selection(of:)` adds the exceptions for single videos.
 package struct PlannedFrames: Sendable, Hashable, Codable {
     /// The selection of each variant, by its index.
     package var variants: [FrameSelection] = []

@@ -20,14 +20,18 @@ extension ResolvedPlan {
         return videos.filter { $0.clip == nil }.compactMap { try? FileHash.of($0.path) }
     }
 
-    /// Maps the feature-cache key of each finished video, pair and reference video to the key of its `PictureFindings`. A video
-    /// with cached features is not decoded again, so its findings have to be copied with them.
+    /// Maps each feature-cache key of the plan to the key of the matching `PictureFindings`, such as bars that were found in
+    /// the video. There is a key for each finished video, each reference video, and each pair of a video and its reference
+    /// clip.
+    ///
+    /// Findings are made while a video is decoded. A video with cached features is not decoded again, so whoever copies its
+    /// features has to copy its findings too.
     package var cachedContents: [String: String] {
-        var found: [String: String] = [:]
+        var findingsKeys: [String: String] = [:]
         for content in contents + referenceContents {
-            found[content] = PictureFindings.key(of: content)
+            findingsKeys[content] = PictureFindings.key(of: content)
         }
-        guard pairs != nil || plan.hashed.frames != nil else { return found }
+        guard pairs != nil || plan.hashed.frames != nil else { return findingsKeys }
         let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0.sample) })
         for position in plan.variants.indices {
             let name = plan.folderName(of: position)
@@ -40,18 +44,19 @@ extension ResolvedPlan {
                     ofVideo: plan.hashed.frames?.selection(of: address) ?? FrameSelection()
                 )
                 .content(video.sha256)
-                found[content] = PictureFindings.key(of: content)
+                findingsKeys[content] = PictureFindings.key(of: content)
                 guard let pairs else { continue }
                 let key = PlannedVideoKey(sample: video.sample, variantID: name, seed: video.index)
-                let partner = VideoPairs.Video(sample: sample, key: key, address: address)
+                let pairedVideo = VideoPairs.Video(sample: sample, key: key, address: address)
                 // A clip that cannot be read fails with its reason when the video is scored.
-                guard pairs.hasClip(partner),
-                    let pair = try? pairs.content(of: partner, hash: content, clip: pairs.clip(of: partner))
+                guard pairs.hasClip(pairedVideo),
+                    let pair = try? pairs.content(
+                        of: pairedVideo, hash: content, clip: pairs.clip(of: pairedVideo))
                 else { continue }
-                found[pair] = PictureFindings.key(of: content)
+                findingsKeys[pair] = PictureFindings.key(of: content)
             }
         }
-        return found
+        return findingsKeys
     }
 }
 

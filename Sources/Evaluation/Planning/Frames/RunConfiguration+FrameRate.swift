@@ -11,7 +11,8 @@ extension PlanValues {
     package var fixedSettings: [String] {
         let named = PlanOption.settingNames.filter { self[$0] != nil }
         let rates = self[rateName]?.text.split(separator: ",") ?? []
-        return rates.allSatisfy { $0.contains("=") } ? named : named + [rateName]
+        let hasRateForAllModels = rates.contains { !$0.contains("=") }
+        return hasRateForAllModels ? named + [rateName] : named
     }
 }
 
@@ -20,15 +21,17 @@ extension RunConfiguration {
     package mutating func applyFrameRate(checked values: PlanValues) {
         guard let given = values[rateName] else { return }
         let rates = [rateName: given].configuration.frames
-        // A frame option is part of the plan's hash, so generators alone must not get one.
-        if !folders.isEmpty || generators.isEmpty || !rates.models.isEmpty {
+        // The rate becomes a frame option, which changes the plan's hash, unless it is only a setting of generators.
+        let isOnlyForGenerators = folders.isEmpty && !generators.isEmpty && rates.models.isEmpty
+        if !isOnlyForGenerators {
             apply(checked: [rateName: given])
         }
 
         guard let common = rates.selection().rate, !generators.isEmpty else { return }
         let setting = GivenSetting(
             rateName, .init(parsing: OptionValue.number(common).text), origin: given.origin)
-        // The plan's `options` are more specific than its key, but weaker than the command line.
+        // Later settings win. The plan's top-level `fps` goes first, so that the plan's `options` override it. `--fps` goes
+        // last.
         settings.insert(setting, at: given.origin == .plan ? 0 : settings.count)
     }
 

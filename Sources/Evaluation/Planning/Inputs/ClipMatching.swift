@@ -1,6 +1,12 @@
 import Benchmarks
 
 /// Matches each video with the file of `--reference` that is named like the video, its prompt's row or its input image.
+///
+/// For example, the generated `fish.mp4` gets `real/fish.mp4`. If the names of the videos do not match exactly, those of their
+/// rows in the list of prompts or of their input images are tried: `0003.mp4`, made from `fish.png`, gets `real/fish.mp4` too.
+///
+/// A row of a manifest may also select a moment, which is a time range of a longer video. That range is applied to the matched
+/// file.
 struct ClipMatching {
     /// All videos of the test set.
     let keys: [PlannedVideoKey]
@@ -63,7 +69,8 @@ struct ClipMatching {
         -> [PlannedVideoKey: Result<String, Reason>]
     {
         guard !clips.isEmpty else { return [:] }
-        let (files, names) = (clips.compactMap(\.video), clips.map { $0.matchingNames[0] })
+        let files = clips.compactMap(\.video)
+        let names = clips.map { $0.matchingNames[0] }
         let given = configuration.reference
         let folder = given.count > 3 ? "\(given[0]) …" : given.joined(separator: " ")
         var matched: [PlannedVideoKey: Result<String, Reason>] = [:]
@@ -74,11 +81,13 @@ struct ClipMatching {
                 try SampleMatching(group.videos, with: names, for: .clips, by: configuration.match)
             }
             let named = try? byName.get()
-            // The moments of one video share its file, although at most one of them has its name.
+            // Several samples may be moments of one long video. Their own names then differ, so at most one of them matches the
+            // name of that file, and their rows or images are tried even after an exact match.
             let hasMoments = group.videos.contains { $0.row.moment != nil }
-            if hasMoments || named?.rule?.isExact != true,
-                let partners = Self.partners(ofSamplesIn: group, among: names),
-                partners.count(where: { $0 != nil }) >= named?.partners.count(where: { !$0.isEmpty }) ?? 0
+            let mayImproveOnNames = hasMoments || named?.rule?.isExact != true
+            let countMatchedByName = named?.partners.count(where: { !$0.isEmpty }) ?? 0
+            if mayImproveOnNames, let partners = Self.partners(ofSamplesIn: group, among: names),
+                partners.count(where: { $0 != nil }) >= countMatchedByName
             {
                 for case (let key, let partner?) in zip(group.keys, partners) {
                     matched[key] = .success(files[partner.file])
@@ -111,11 +120,13 @@ struct ClipMatching {
                 if !notes.contains(text) { notes.append(text) }
             }
         }
-        notes += [keys.first?.model == nil ? reports.first?.text : MatchReport.text(of: reports)]
-            .compactMap(\.self)
+        let areKeysOfSamples = keys.first?.model == nil
+        let summary = areKeysOfSamples ? reports.first?.text : MatchReport.text(of: reports)
+        if let summary { notes.append(summary) }
         return matched
     }
 
+    /// The reference file that was found through a video's row or input image.
     private struct Partner {
         var file: Int
         /// The origin of the link to the row or image. The match is only as certain as that link.
@@ -138,7 +149,8 @@ struct ClipMatching {
                 guard let name, let found = bySample[name], found.count == 1 else { return nil }
                 return video.row.origins[link].map { Partner(file: found[0], origin: $0) }
             }
-            if 2 * partners.count(where: { $0 != nil }) > partners.count { return partners }
+            let areMostMatched = 2 * partners.count(where: { $0 != nil }) > partners.count
+            if areMostMatched { return partners }
         }
         return nil
     }

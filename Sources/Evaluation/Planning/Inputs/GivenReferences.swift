@@ -29,10 +29,12 @@ package struct GivenReferences {
         let files = videos.compactMap(\.video)
         var counts = set.counts
         let contents = PlanningProgress.map(files, "hashing reference video") { try? FileHash.of($0) }
-        let common = contents.count { $0.map(scored.contains) == true }
-        if common > 0 {
+        let alsoScoredCount = contents.count { $0.map(scored.contains) == true }
+        if alsoScoredCount > 0 {
             let all = CountText.text(files.count, "reference video")
-            counts.note(.changingAll("\(common) of \(all) \(common == 1 ? "is" : "are") also scored"))
+            counts.note(
+                .changingAll(
+                    "\(alsoScoredCount) of \(all) \(alsoScoredCount == 1 ? "is" : "are") also scored"))
         }
         source = .videos(files)
         planned = PlannedReference(
@@ -51,8 +53,9 @@ package struct GivenReferences {
         guard let first = paths.first, paths.allSatisfy({ $0.lowercased().hasSuffix(".npz") }) else {
             return false
         }
-        return (try? ReferenceStatistics.read(path: first)) != nil
-            || paths.count == 1 && (try? MediaContents(of: first)) == nil
+        if (try? ReferenceStatistics.read(path: first)) != nil { return true }
+        // A single archive that has no videos either counts as statistics, so that the error says what is wrong with those.
+        return paths.count == 1 && (try? MediaContents(of: first)) == nil
     }
 
     package static func hash(ofFiles paths: [String]) throws -> String {

@@ -36,8 +36,8 @@ extension PlanResolver {
         var omissions: [Omission]
 
         var note: String? {
-            let groups = omissions.grouped(by: \.reason).map { alike in
-                "\(alike.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(alike[0].reason))"
+            let groups = omissions.grouped(by: \.reason).map { withSameReason in
+                "\(withSameReason.map(\.metric.familyName).uniqued().joined(separator: ", ")) (\(withSameReason[0].reason))"
             }
             return groups.isEmpty ? nil : "left out: " + groups.joined(separator: "; ")
         }
@@ -132,7 +132,10 @@ extension PlanResolver {
         try obstacle(to: metric, in: resolved).map { Omission(metric: metric.descriptor.info, reason: $0) }
     }
 
-    /// Why a distribution metric would have no value for some model; nil if nothing is known against it.
+    /// Returns why a distribution metric would have no value for some model, or nil if nothing is known against it.
+    ///
+    /// Such a metric needs a minimum number of feature vectors from each model. A video that is long and large enough gives one
+    /// vector, or one for each frame if the metric reads images. Videos are counted only until the minimum is reached.
     private func obstacle(to metric: any Metric, in resolved: ResolvedPlan) throws -> String? {
         let plan = resolved.plan
         if metric.descriptor.inputs.contains(.referenceSet) {

@@ -7,29 +7,32 @@ import Metrics
 
 /// Inspects the image files of a plan: whether those next to videos are inputs or previews, and whether they are transparent.
 extension PlanResolver {
-    /// Decides whether the images in the videos' folders are input images. Images that are named as first frames always are.
-    /// Images that merely share a video's name all count as previews, and are dropped, if one of them was made from its video.
+    /// Decides whether the images in the videos' folders are input images.
     ///
-    /// How much a picture resembles the first frame decides nothing: that would leave out the most faithful videos.
+    /// `fish.png` beside `fish.mp4` may be the model's input, or a preview that a tool has saved from the video. If one such
+    /// image turns out to be a preview, all of them are removed from their samples. Images that are named as first frames
+    /// always stay.
+    ///
+    /// An image does not count as a preview just because it resembles the first frame, since a faithful model's input does too.
     ///
     /// - Returns: a note that explains the decision, if there are such images.
     func settlePictures(
         of selection: inout [NumberedSample], _ task: RunConfiguration.Task, in testSet: any TestSet
     ) throws -> [String] {
-        let plain = selection.indices.filter { selection[$0].sample.imageGuess == .sameName }
-        let named = selection.indices.filter { selection[$0].sample.imageGuess == .firstFrame }
-        guard let first = (named + plain).first else { return [] }
+        let sameNameIndices = selection.indices.filter { selection[$0].sample.imageGuess == .sameName }
+        let firstFrameIndices = selection.indices.filter { selection[$0].sample.imageGuess == .firstFrame }
+        guard let first = (firstFrameIndices + sameNameIndices).first else { return [] }
         // Among several models, a picture is compared with the video that it lies beside.
         var videosByPicture: [String: String] = [:]
-        for found in (testSet.finished?.table.rows.map(\.found) ?? []).sorted(by: {
-            $0.video ?? "" > $1.video ?? ""
-        }) {
+        let finishedVideos = testSet.finished?.table.rows.map(\.found) ?? []
+        // Later entries overwrite earlier ones, so the video with the first path wins.
+        for found in finishedVideos.sorted(by: { ($0.video ?? "") > ($1.video ?? "") }) {
             if let image = found.image { videosByPicture[image] = found.video }
         }
         func video(of sample: Sample) -> String? {
             sample.video ?? sample.image.flatMap { videosByPicture[$0] }
         }
-        let pairs = plain.compactMap { index -> (String, String)? in
+        let pairs = sameNameIndices.compactMap { index -> (String, String)? in
             let sample = selection[index].sample
             return sample.image.flatMap { image in video(of: sample).map { (image, $0) } }
         }
@@ -41,11 +44,11 @@ extension PlanResolver {
             if videos.count == 1 { folder = subject }
         }
         if try arePreviews(pairs) {
-            for index in plain { selection[index].sample.image = nil }
-            let count = CountText.text(plain.count, "picture")
+            for index in sameNameIndices { selection[index].sample.image = nil }
+            let count = CountText.text(sameNameIndices.count, "picture")
             return [
-                "\(subject): \(count) beside the videos may be inputs or previews and \(plain.count == 1 ? "is" : "are") not "
-                    + "used; to use \(plain.count == 1 ? "it" : "them"), add --images \(folder)"
+                "\(subject): \(count) beside the videos may be inputs or previews and \(sameNameIndices.count == 1 ? "is" : "are") not "
+                    + "used; to use \(sameNameIndices.count == 1 ? "it" : "them"), add --images \(folder)"
             ]
         }
         let sample = selection[first].sample
@@ -53,8 +56,8 @@ extension PlanResolver {
             (($0 ?? "") as NSString).lastPathComponent
         }
         return [
-            "\(subject): \(CountText.text(plain.count + named.count, "picture")) beside the videos, such as \(names[0]) for "
-                + "\(names[1]), \(plain.count + named.count == 1 ? "is" : "are") used as input images; to leave them out, add --images none"
+            "\(subject): \(CountText.text(sameNameIndices.count + firstFrameIndices.count, "picture")) beside the videos, such as \(names[0]) for "
+                + "\(names[1]), \(sameNameIndices.count + firstFrameIndices.count == 1 ? "is" : "are") used as input images; to leave them out, add --images none"
         ]
     }
 
@@ -90,8 +93,8 @@ extension PlanResolver {
                 return false
             }
             return FileDigests.current.answer("is shown later by \(hash)", about: video) {
-                func isMade() throws -> Bool { try Self.isMade(picture, from: video) }
-                return (try? decoder?.decode(video, content: content, isMade) ?? isMade()) ?? false
+                func isPreview() throws -> Bool { try Self.isPreview(picture, from: video) }
+                return (try? decoder?.decode(video, content: content, isPreview) ?? isPreview()) ?? false
             }
         }
     }
@@ -104,7 +107,7 @@ extension PlanResolver {
     }
 
     /// Whether a picture is smaller than the video, or a later frame of it and not the first.
-    private static func isMade(_ path: String, from video: String) throws -> Bool {
+    private static func isPreview(_ path: String, from video: String) throws -> Bool {
         let picture = try MediaDecoder().image(at: path)
         let reader = try VideoReader(path: video)
         guard let first = try reader.next() else { return false }

@@ -7,6 +7,10 @@ import Metrics
 
 // Reads finished videos without a test set, so that their names and first frames define the samples.
 extension PlanResolver {
+    /// Reads the videos of `i2vbench score` and matches them with prompts, images and reference videos.
+    ///
+    /// The matches are first guessed from file names, and then checked against the first frames. If `cat_1.mp4` and `cat_2.mp4`
+    /// were taken for two seeds of one sample but start differently, everything is read again without guessing seeds.
     func sources(
         scoring videos: [String], prompts: String?, images: String?, _ registry: TestSetRegistry,
         _ configuration: RunConfiguration
@@ -76,11 +80,11 @@ extension PlanResolver {
         _ configuration: RunConfiguration
     ) throws -> CheckedVideos {
         let samples = selection.samples
-        let read = selection.partners
+        let inputsRead = selection.sampleInputsRead
         let reader = try reader(of: found.table.rows, configuration)
         func compare(_ samples: [Sample]) throws -> TableCheck {
             let table = Self.table(
-                of: found, samples, clips: clips, hasSettledPictures: read.contains(.firstFrame))
+                of: found, samples, clips: clips, hasSettledPictures: inputsRead.contains(.firstFrame))
             var check = TableCheck(table, reader: reader)
             try check.compare(
                 inputs: found.given.samples,
@@ -88,7 +92,8 @@ extension PlanResolver {
             return check
         }
         var check = try compare(samples)
-        // The true partner of a video may be among the samples that --limit leaves out.
+        // With `--limit`, a doubtful video may really belong to a sample that is not selected. The check is then repeated with
+        // all samples.
         let areInDoubt = check.table.rows.contains { $0.origin(.sample) == .guessed } || !check.faults.isEmpty
         let selected = Set(samples.map(\.id))
         if samples.count < found.samples.count, areInDoubt {
@@ -98,14 +103,16 @@ extension PlanResolver {
         let advice = try check.advice(saving: host.save) {
             Self.advice(toUse: $0, in: configuration, hasReferences: clips != nil)
         }
-        let mayStop = !read.isEmpty && !check.areSamplesSettled
-        if let advice, check.hasWrongGuesses, mayStop || found.unmatchedImages != nil {
+        // A wrong guess stops the command only if a metric reads the matched inputs. Otherwise it becomes a line of the
+        // summary.
+        let wouldScoreWithGuesses = !inputsRead.isEmpty && !check.areSamplesSettled
+        if let advice, check.hasWrongGuesses, wouldScoreWithGuesses || found.unmatchedImages != nil {
             throw TestSetError.unmatched(advice)
         }
         if let error = found.unmatchedImages { throw error }
 
         let affectsPairs = found.importedModels.count > 1 && !check.onlyAddsInputs
-        let doGuessesMatter = affectsPairs || !read.isEmpty || check.hasWrongGroups
+        let doGuessesMatter = affectsPairs || !inputsRead.isEmpty || check.hasWrongGroups
         var doubts: [String] = []
         if let model = check.modelWithUnknownGap {
             doubts.append(
@@ -123,7 +130,7 @@ extension PlanResolver {
                 "the prompts were matched by position with samples that the first frames contradict; "
                     + (summary.names ?? "state the samples with a pattern or a manifest"))
         }
-        if mayStop, let doubt = doubts.first { throw TestSetError.unmatched(doubt) }
+        if wouldScoreWithGuesses, let doubt = doubts.first { throw TestSetError.unmatched(doubt) }
 
         let models = zip(found.importedModels, found.table.models).map { importedModel, rows in
             var model = PlannedVariant(

@@ -7,6 +7,7 @@ import Media
 
 // Reads a test set, with its generators, folders and imported models.
 extension PlanResolver {
+    /// Loads a test set, selects its samples, plans the generators, and matches finished and reference videos with the samples.
     func sources(
         ofTestSet id: String, files: String?, _ registry: TestSetRegistry, _ configuration: RunConfiguration
     ) throws -> RunSources {
@@ -100,8 +101,9 @@ extension PlanResolver {
         let current = Set(samples.map(\.id))
         return VideoRow.FormerNaming.allCases.first { naming in
             let former = Set(samples.map { $0.row.formerIDs[naming] ?? $0.id })
-            return !stored.isDisjoint(with: former.subtracting(current))
-                && stored.isDisjoint(with: current.subtracting(former))
+            let storesFormerIDs = !stored.isDisjoint(with: former.subtracting(current))
+            let storesCurrentIDs = !stored.isDisjoint(with: current.subtracting(former))
+            return storesFormerIDs && !storesCurrentIDs
         }
     }
 
@@ -112,8 +114,10 @@ extension PlanResolver {
         let stored = try host.storedSamples()
         let storedIDs = Set(stored.map(\.id))
         let currentIDs = Set(testSet.samples.map(\.id))
-        let gone = stored.filter { $0.imageHash != nil && !currentIDs.contains($0.id) }
-        let formerIDs = Dictionary(gone.map { ([$0.imageHash, $0.prompt], $0.id) }) { _, later in later }
+        let vanishedSamples = stored.filter { $0.imageHash != nil && !currentIDs.contains($0.id) }
+        let formerIDs = Dictionary(vanishedSamples.map { ([$0.imageHash, $0.prompt], $0.id) }) { _, later in
+            later
+        }
         let renamed = samples.filter { !storedIDs.contains($0.id) }.compactMap { sample in
             formerIDs[[sample.imageHash, sample.prompt]].map { "\($0), now \(sample.id)" }
         }
@@ -130,7 +134,8 @@ extension PlanResolver {
         _ = PlanningProgress.map(files.shuffled(), "hashing file") { try? FileHash.of($0) }
     }
 
-    /// See `RunSources.testSetVideos`.
+    /// Returns the test set's own real videos by sample id. The result is empty if the test set prescribes its reference clips,
+    /// or if `--reference` names other files than these.
     private static func realVideos(
         of testSet: any TestSet, in folder: String?, namedBy given: GivenReferences
     )
@@ -175,11 +180,14 @@ extension PlanResolver {
         let selected = Set(selection.samples.map(\.id))
         let isByOrder = configuration.match == .order
 
-        // A correction needs the videos of all samples.
-        let mayFillGap = all.grouped(by: \.model).contains { ownRows in
-            let served = ownRows.map(\.sample.id).filter(selected.contains)
-            let seeds = served.grouped(by: \.self).map(\.count).max() ?? 1
-            return !ownRows.allSatisfy(\.hasSample) && served.count < seeds * selected.count
+        // Usually only the videos of the selected samples are checked. But if a model lacks videos and also has unmatched files,
+        // those may be the missing ones under wrong names, and correcting that needs the videos of all samples.
+        let mayFillGap = all.grouped(by: \.model).contains { rowsOfModel in
+            let sampleIDs = rowsOfModel.map(\.sample.id).filter(selected.contains)
+            let seeds = sampleIDs.grouped(by: \.self).map(\.count).max() ?? 1
+            let hasUnmatchedFiles = !rowsOfModel.allSatisfy(\.hasSample)
+            let lacksVideos = sampleIDs.count < seeds * selected.count
+            return hasUnmatchedFiles && lacksVideos
         }
         let needsAll = isByOrder || mayFillGap
         var starts = try InputImageCheck(
@@ -190,7 +198,7 @@ extension PlanResolver {
         }
         let limit = configuration.testSetCount > 1 ? ", in a plan with only this test set" : ""
         let advice = try starts.require(
-            found, needsPartners: !selection.partners.isEmpty, saving: host.save
+            found, needsPartners: !selection.sampleInputsRead.isEmpty, saving: host.save
         ) {
             "List it under “models” in place of the folders\(limit): \($0)"
         }
@@ -258,14 +266,16 @@ extension PlanResolver {
                     variantID: importedModel.name, testSet: testSet.id, expected: hash,
                     found: importedModel.testSetHash)
             }
-            let odd = try importedModel.videos.compactMap { video -> DatasetFinding? in
+            let changedVideos = try importedModel.videos.compactMap { video -> DatasetFinding? in
                 guard MediaPath(video.file).exists else {
                     return DatasetFinding(.missing, video.file)
                 }
                 return try FileHash.of(video.file) == video.sha256
                     ? nil : DatasetFinding(.changed, video.file)
             }
-            guard odd.isEmpty else { throw RunnerError.changedModel(name: importedModel.name, videos: odd) }
+            guard changedVideos.isEmpty else {
+                throw RunnerError.changedModel(name: importedModel.name, videos: changedVideos)
+            }
             return importedModel
         }
     }

@@ -4,7 +4,8 @@ import Files
 import Hashing
 import Metrics
 
-/// A metric whose values come from a table of scores.
+/// A metric that is not computed here. Its values come from a table of scores that the user names in `--metrics`, such as a CSV
+/// file of human ratings.
 package struct RatedMetric: Metric {
     package let descriptor: MetricDescriptor
     /// The name as the table spells it.
@@ -59,8 +60,8 @@ package struct RatedMetric: Metric {
 extension [RatedMetric] {
     /// - Throws: `RunnerError.unknown` for a name in `--lower` that no table has.
     package func require(_ names: [String]) throws {
-        if let odd = names.first(where: { map(\.name).spelt(like: $0) == nil }) {
-            throw RunnerError.unknownName(kind: "metric", odd, map(\.name))
+        if let unknown = names.first(where: { map(\.name).spelt(like: $0) == nil }) {
+            throw RunnerError.unknownName(kind: "metric", unknown, map(\.name))
         }
     }
 }
@@ -87,10 +88,8 @@ package struct PlannedRatings: Sendable {
         for ownEntries in table.entries.filter({ names.contains($0.metric) }).grouped(by: \.variantID) {
             let name = ownEntries[0].variantID
             let id = variants.called(name)?.id ?? variants.map(\.id).spelt(like: name)
-            guard
-                let position = variants.firstIndex(where: { $0.id == name })
-                    ?? variants.firstIndex(where: { $0.id == id })
-            else {
+            let exactMatch = variants.firstIndex { $0.id == name }
+            guard let position = exactMatch ?? variants.firstIndex(where: { $0.id == id }) else {
                 throw TestSetError.definition(
                     file: metrics[0].table.file,
                     reason:

@@ -5,8 +5,9 @@ import Media
 
 /// The samples, videos and references of a run, once their names are matched and their first frames checked.
 ///
-/// There are two ways to read them: from a test set with its models, and from videos without a test set. Released ids and seeds
-/// depend on how each of these matches names. All later steps are the same for all commands.
+/// This is the first step of planning. `sweep` and `ablate` read them from a test set and its models, and `score` from videos
+/// alone. The two ways match names by different rules, which must stay as they are because sample ids and seeds follow from
+/// them. All later steps are the same for all commands.
 struct RunSources {
     let testSet: any TestSet
     var selection: SampleSelection
@@ -112,7 +113,8 @@ extension PlanResolver {
         reader.decode = { path, content, read in
             defer { if videos.contains(path) { counter?.advance() } }
             guard let decoder else { return try read() }
-            // Scoring tries such a file last and alone.
+            // An earlier process was killed while it decoded this file, perhaps for lack of memory. The check skips it; scoring
+            // tries it later, with nothing else running.
             if let content, decoder.hasKilled(content) { throw CancellationError() }
             return try decoder.decode(path, content: content, read)
         }

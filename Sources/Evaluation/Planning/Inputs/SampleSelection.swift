@@ -18,7 +18,7 @@ struct SampleSelection {
     var samples: [Sample] { numberedSamples.map(\.sample) }
 
     /// The inputs that the metrics read from each video's own sample, such as its prompt or image.
-    var partners: Set<MetricInput> {
+    var sampleInputsRead: Set<MetricInput> {
         Set(metrics.flatMap(\.descriptor.info.readInputs)).subtracting([.referenceSet])
     }
 
@@ -28,14 +28,16 @@ struct SampleSelection {
 extension PlanResolver {
     typealias NumberedSample = (position: Int, sample: Sample)
 
+    /// Looks up the requested metrics, and selects the samples that `--categories`, `--skip` and `--limit` leave. It also
+    /// decides whether images beside the videos are inputs, and prepares `--until-decided`.
     func selection(_ configuration: RunConfiguration, in testSet: any TestSet) throws -> SampleSelection {
         let defaults = configuration.usesDefaultMetrics ? testSet.definition.metrics : []
-        let ofImages = configuration.usesDefaultMetrics ? testSet.definition.imageMetrics ?? [] : []
+        let imageMetrics = configuration.usesDefaultMetrics ? testSet.definition.imageMetrics ?? [] : []
         // The main metrics join the defaults later, as far as the inputs support them.
         let further = configuration.chosenMetrics.filter {
             !configuration.addsMainMetrics || $0.lowercased() != "main"
         }
-        let all = try metrics(defaults + ofImages + further, configuration)
+        let all = try metrics(defaults + imageMetrics + further, configuration)
         try all.compactMap { $0 as? RatedMetric }.require(configuration.lowerMetrics)
         var chosen = try select(configuration, from: testSet, for: all)
         let names = (configuration.metrics ?? []).filter { !MetricRegistry.isGroup($0) }
@@ -53,15 +55,16 @@ extension PlanResolver {
                 .routine("the list of prompts assigns the other videos to dimensions that were not requested")
             )
         }
-        let (isGenerating, readsImages) = (
-            configuration.task.isGenerating, all.contains(where: Self.readsInputImage)
-        )
+        let isGenerating = configuration.task.isGenerating
+        let readsImages = all.contains(where: Self.readsInputImage)
         if readsImages {
             chosen.notes += try settlePictures(of: &chosen.numberedSamples, configuration.task, in: testSet)
                 .map(
                     Note.routine)
         }
-        if !isGenerating, !ofImages.isEmpty, chosen.numberedSamples.allSatisfy({ $0.sample.image == nil }) {
+        // Without any input image, the default metrics that need one are dropped.
+        if !isGenerating, !imageMetrics.isEmpty, chosen.numberedSamples.allSatisfy({ $0.sample.image == nil })
+        {
             chosen.metrics = try metrics(defaults + further, configuration)
         }
         if isGenerating || readsImages {
@@ -121,22 +124,26 @@ extension PlanResolver {
         _ configuration: RunConfiguration, from testSet: any TestSet, for metrics: [any Metric]
     ) throws -> SampleSelection {
         let names = testSet.categoryCounts.map(\.name)
-        if let odd = configuration.categories.first(where: { !names.contains($0) }) {
-            if let pattern = testSet.samples.lazy.compactMap({ $0.pattern(withCategory: odd) }).first {
+        if let unknownCategory = configuration.categories.first(where: { !names.contains($0) }) {
+            if let pattern = testSet.samples.lazy.compactMap({ $0.pattern(withCategory: unknownCategory) })
+                .first
+            {
                 throw RunnerError.option(
-                    "--categories", expected: "an innermost folder, such as \(names[0])", found: odd,
+                    "--categories", expected: "an innermost folder, such as \(names[0])",
+                    found: unknownCategory,
                     advice:
                         "To make the folders of that level the categories, give '\(pattern)' instead of the folder."
                 )
             }
-            throw RunnerError.unknownName(kind: RunnerError.category, odd, names)
+            throw RunnerError.unknownName(kind: RunnerError.category, unknownCategory, names)
         }
-        let used = Set(
+        let usedCategories = Set(
             names.filter { name in
                 (configuration.categories.isEmpty || configuration.categories.contains(name))
                     && metrics.contains { testSet.definition.computes($0.descriptor.id, on: name) }
             })
-        if used.isEmpty, configuration.categories.isEmpty, let listed = testSet.finished?.vbenchDimensions,
+        if usedCategories.isEmpty, configuration.categories.isEmpty,
+            let listed = testSet.finished?.vbenchDimensions,
             !listed.isEmpty
         {
             throw TestSetError.unmatched(
@@ -145,7 +152,7 @@ extension PlanResolver {
                     + "or remove the dimensions from the list")
         }
         var numberedSamples: [NumberedSample] = testSet.samples.enumerated().map { ($0, $1) }
-        numberedSamples.removeAll { !used.contains($0.sample.category) }
+        numberedSamples.removeAll { !usedCategories.contains($0.sample.category) }
         let total = numberedSamples.count
         let skip = configuration.skip ?? 0
         guard numberedSamples.isEmpty || skip < numberedSamples.count else {
@@ -177,7 +184,8 @@ extension PlanResolver {
     /// A random part with the categories in the proportions of the whole, listed in the test set's order.
     private static func part(of numberedSamples: [NumberedSample], skip: Int, limit: Int) -> [NumberedSample]
     {
-        // The plan's seeds must not choose the samples, or `--skip` would overlap a `--limit` with other seeds.
+        // The order is independent of `--seeds`. Otherwise `--skip 10` could select samples that `--limit 10` has already used
+        // in a run with other seeds.
         let order = SampleOrder.of(numberedSamples.map(\.sample), seed: 0)
         let chosen = Set(order.dropFirst(skip).prefix(limit))
         return numberedSamples.filter { chosen.contains($0.sample.id) }

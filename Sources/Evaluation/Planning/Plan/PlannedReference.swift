@@ -23,7 +23,11 @@ package struct PlannedReference: Sendable, Hashable, Codable {
         kind: Kind, title: String, hash: String, files: [String]? = nil, paths: [String]? = nil,
         counts: FileCounts? = nil
     ) {
-        (self.kind, self.title, self.hash) = (kind, title, hash)
-        (self.files, self.paths, self.counts) = (files, paths, counts)
+        self.kind = kind
+        self.title = title
+        self.hash = hash
+        self.files = files
+        self.paths = paths
+        self.counts = counts
     }
 }

@@ -5,7 +5,7 @@ import Hashing
 extension RunPlan.Hashed {
     /// The values that the hash is computed from. They do not include whether weights are on this machine, so a run can be
     /// completed after its weights have arrived.
-    private struct Essence: Codable {
+    private struct HashInput: Codable {
         var testSet: String
         var selection: [String]
         var variants: [[String]]
@@ -37,22 +37,22 @@ extension RunPlan.Hashed {
         let generators = try variants.map { variant in
             [variant.id, try variant.generatorHash(arithmetic: arithmetic)]
         }
-        var essence = Essence(
+        var input = HashInput(
             testSet: testSet.hash, selection: selection, variants: generators, seeds: seeds,
             metrics: metrics.map { "\($0.id) \($0.version)" }, weights: weights, encoding: encoding,
             arithmetic: arithmetic)
-        essence.reference = requestedReference?.hash.unlessEmpty
-        essence.inputs = ownInputsHash
-        essence.frames = frames
-        essence.stopping = stoppingConditions
-        essence.networkArithmetic = networkArithmetic
-        essence.metricArithmetic = chosenMetricArithmetic
-        essence.cuts = usedCuts?.id
-        essence.imageWindows = imageWindows
+        input.reference = requestedReference?.hash.unlessEmpty
+        input.inputs = ownInputsHash
+        input.frames = frames
+        input.stopping = stoppingConditions
+        input.networkArithmetic = networkArithmetic
+        input.metricArithmetic = chosenMetricArithmetic
+        input.cuts = usedCuts?.id
+        input.imageWindows = imageWindows
 
         let hasSetMetrics = metrics.contains { $0.describesSets == true }
-        if isDatasetLikeFolder && hasSetMetrics { essence.sortsSets = true }
-        return SHA256.hex(of: try CanonicalJSON.text(essence).utf8)
+        if isDatasetLikeFolder && hasSetMetrics { input.sortsSets = true }
+        return SHA256.hex(of: try CanonicalJSON.text(input).utf8)
     }
 
     /// Everything that decides when a run stops early.
@@ -68,8 +68,10 @@ extension RunPlan.Hashed {
         return conditions
     }
 
-    /// The factors that decide which comparisons a stopping rule waits for, apart from components. Earlier versions waited for all
-    /// pairs of their levels, which is another run.
+    /// Returns the factors, other than components, of the planned comparisons that a stopping rule waits for.
+    ///
+    /// A stored rule may instead wait for all pairs of levels, which are more than the planned comparisons. It gets no factors
+    /// here, so the two kinds of rule give different hashes.
     private func factors(awaitedBy stopping: StoppingRule) -> [String] {
         let awaited = Set(stopping.pairs.map { [$0.variant, $0.baseline] })
         let steps = Design(variants).steps

@@ -5,6 +5,9 @@ import Metrics
 import Tensor
 
 /// Derives the identity and the arithmetic of a plan's metrics from their networks.
+///
+/// An arithmetic is a label for the numeric precision, such as `fp32`, `int16` or `tf32-cuda`. A metric's identity is a hash of
+/// its networks' weights and their arithmetic. Stored scores are reused only if it is equal.
 extension RunPlan.Hashed {
     var scoringArithmetic: String { metricArithmetic ?? arithmetic }
 
@@ -39,6 +42,8 @@ extension RunPlan.Hashed {
         return Self.identity(of: metric, computedIn: Self.ownArithmetic(of: networks) + [scoringArithmetic])
     }
 
+    /// Returns the identity that a metric would have in fp32, if it runs in int16 and its networks tolerate that. Otherwise it
+    /// is nil.
     private func identityInFloat32(of metric: MetricInfo) -> String? {
         let rounded = (metric.components ?? []).filter { $0.arithmetic ?? scoringArithmetic == Self.int16 }
         guard !rounded.isEmpty, rounded.allSatisfy(NetworkPrecision.toleratesInt16) else { return nil }

@@ -66,7 +66,9 @@ extension RunPlan {
         guard let gaps = inputs.clipGaps?[sample.id], metric.neededInputs.contains(.realClip) else {
             return nil
         }
-        return (gaps[""] ?? video.flatMap { gaps[key(of: $0).video] }).flatMap { Reason(parts: $0) }
+        // The empty key has a reason that applies to all videos of the sample.
+        let reasonParts = gaps[""] ?? video.flatMap { gaps[key(of: $0).video] }
+        return reasonParts.flatMap { Reason(parts: $0) }
     }
 
     /// Returns a reason if the metric needs the sample's image or reference video, but the video starts from a generated first

@@ -164,13 +164,14 @@ public struct RunPlan: Sendable, Hashable, Codable {
             }
             return variant
         }
-        let areMade = variants.contains { $0.kind != .imported }
+        let makesVideos = variants.contains { $0.kind != .imported }
         let scoring = configuration.compute.scoring.arithmeticLabel
         self.init(
             testSet: testSet, selection: samples.map(\.id), variants: variants,
-            seeds: areMade ? configuration.seeds : [0],
-            metrics: metrics, weights: weights, encoding: areMade ? configuration.encoding.label : "as found",
-            arithmetic: areMade ? generating : scoring, scoringArithmetic: scoring,
+            seeds: makesVideos ? configuration.seeds : [0],
+            metrics: metrics, weights: weights,
+            encoding: makesVideos ? configuration.encoding.label : "as found",
+            arithmetic: makesVideos ? generating : scoring, scoringArithmetic: scoring,
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.request,
             directory: configuration.directory)
 

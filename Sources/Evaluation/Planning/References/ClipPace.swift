@@ -27,18 +27,21 @@ enum ClipPace: Sendable, Equatable {
             return
         }
 
-        // A video may leave out its first frames, or end later instead.
+        // A video with an offset either ends where the real one does, or is as long as the real one and ends later.
         let available = length - inputFrame - offset
         let lengths = [available, length - inputFrame]
-        // Many models write 4n + 1 frames for a clip of 4n.
-        if lengths.contains(where: { abs($0 - frames) <= 1 }) {
+        // One frame of difference is tolerated, because many models write 4n + 1 frames for a clip of 4n.
+        let hasSameLength = lengths.contains { abs($0 - frames) <= 1 }
+        if hasSameLength {
             self = ratio == nil ? .stride(1) : .sameLength
         } else if let ratio {
-            let span = ratio * Double(frames)
-            if lengths.contains(where: { abs(Double($0) - span) <= max(1, ratio) }) {
+            let spannedRealFrames = ratio * Double(frames)
+            let hasSameDuration = lengths.contains { abs(Double($0) - spannedRealFrames) <= max(1, ratio) }
+            if hasSameDuration {
                 self = .byTime(ratio)
             } else {
-                self = available > frames || Double(available) > span ? .open : .shortReference
+                let isReferenceLonger = available > frames || Double(available) > spannedRealFrames
+                self = isReferenceLonger ? .open : .shortReference
             }
         } else {
             self = available > frames ? .open : .stride(1)

@@ -5,6 +5,9 @@ import Media
 /// option.
 ///
 /// For example, if the frames match every third reference frame, the user has to say whether that stride is intended.
+///
+/// A timing is a stride and an offset: with stride 3 and offset 1, frames 0, 1 and 2 of a video show the real frames 1, 4 and
+/// 7. A few videos, the witnesses, are compared with their references pixel by pixel to find the timing that they really have.
 enum ClipQuestion: Sendable, Hashable {
     /// The stride and offset that fit most of the inspected videos. A nil value means that the current one stays.
     struct Fit: Sendable, Hashable {
@@ -55,9 +58,10 @@ extension ClipQuestion {
         }
 
         /// Whether its frames contradict a stride or an offset that nobody has stated.
-        fileprivate var objects: Bool {
+        fileprivate var contradictsPlan: Bool {
             guard let found = evidence.timing else { return false }
-            // A slower video than any stride explains is merely wrong.
+            // A stride below 1 means that the video is slower than the real one. No option can state that, so it counts as an
+            // error of the model.
             if !plan.isStrideStated, found.stride >= 1, !fits(stride: pace.step) { return true }
             let hasAboutItsStride = abs(found.stride / pace.step - 1) < 0.1
             return !plan.isOffsetStated && hasAboutItsStride && found.offset != current.offset
@@ -76,14 +80,16 @@ extension ClipQuestion {
     }
 
     private static func aboutTiming(of moving: [Witness], matchesLength: Bool) -> ClipQuestion? {
-        let objecting = moving.filter(\.objects)
-        let agreeing = moving.count { $0.evidence.timing == $0.current }
-        guard let first = objecting.first, objecting.count > agreeing, 3 * objecting.count >= moving.count,
-            var fit = Fit(of: objecting, matchesLength: matchesLength)
+        let contradicting = moving.filter(\.contradictsPlan)
+        let agreeingCount = moving.count { $0.evidence.timing == $0.current }
+        let areEnough = contradicting.count > agreeingCount && 3 * contradicting.count >= moving.count
+        guard let first = contradicting.first, areEnough,
+            var fit = Fit(of: contradicting, matchesLength: matchesLength)
         else { return nil }
 
-        let onlyShifted = objecting.count { $0.fits(stride: $0.pace.step) }
-        if first.plan.isStrideStated || 2 * onlyShifted > objecting.count { fit.stride = nil }
+        let onlyShiftedCount = contradicting.count { $0.fits(stride: $0.pace.step) }
+        let areMostOnlyShifted = 2 * onlyShiftedCount > contradicting.count
+        if first.plan.isStrideStated || areMostOnlyShifted { fit.stride = nil }
         var current = Fit()
         if fit.stride != nil { current.stride = Fit.Stride(of: moving.map(\.pace)) }
         if fit.offset != nil { current.offset = .frames(first.current.offset) }
@@ -97,7 +103,8 @@ extension ClipQuestion {
         }
         let selection = plan.selection
         let skipped = FramePairing(selection, step: moving[0].pace.step).skippedFrames
-        // At a slightly wrong pace, the first frames are right by themselves.
+        // A video at a slightly wrong stride still matches in its first frames, which would look like copies. Such videos are
+        // ignored.
         let inStep = moving.filter { $0.evidence.timing == nil || $0.evidence.timing == $0.current }
         var leading = commonest(inStep.compactMap(\.evidence.leadingCopies).filter { $0 > skipped })
         var trailing = commonest(inStep.compactMap(\.evidence.trailingCopies))
@@ -113,10 +120,11 @@ extension ClipQuestion.Fit {
     init?(of witnesses: [ClipQuestion.Witness], matchesLength: Bool) {
         let timings = witnesses.compactMap(\.evidence.timing)
         guard let timing = timings.commonest else { return nil }
-        let ofNumber = witnesses.count { $0.fits(stride: timing.stride) }
-        let ofRates = witnesses.count { $0.fits(stride: $0.rateRatio) }
+        let votesForNumber = witnesses.count { $0.fits(stride: timing.stride) }
+        let votesForRates = witnesses.count { $0.fits(stride: $0.rateRatio) }
         let isWhole = timing.stride == timing.stride.rounded()
-        if ofRates > ofNumber || ofRates == ofNumber && !isWhole {
+        let prefersRates = votesForRates == votesForNumber ? !isWhole : votesForRates > votesForNumber
+        if prefersRates {
             stride = .byTime
         } else if timing.stride >= 1 {
             stride = .frames(timing.stride)

@@ -1,7 +1,11 @@
 import Hashing
 import Tensor
 
-/// The open questions about a run's reference clips. The metrics that they affect get no value until an option answers them.
+/// The unanswered questions about which reference frames each model's videos should be compared with.
+///
+/// For example, a model writes 16 frames at 8 fps, and the real videos have 300 frames at 30 fps. Only the user knows how many
+/// real frames one generated frame spans. Until an option such as `--reference-stride` says so, the question is open, and the
+/// metrics that depend on it get no value. `ClipQuestion` lists the kinds of questions.
 package struct ClipQuestions: Sendable, Equatable {
     /// A video of the plan.
     struct Video {
@@ -11,7 +15,7 @@ package struct ClipQuestions: Sendable, Equatable {
     }
 
     /// The open question about one model.
-    private struct Asked: Sendable, Equatable {
+    private struct OpenQuestion: Sendable, Equatable {
         var question: ClipQuestion
         /// The videos that the question concerns, or nil for all videos of the model.
         var videos: Set<PlannedFrames.Address>?
@@ -20,7 +24,7 @@ package struct ClipQuestions: Sendable, Equatable {
 
     private var variants: [Variant] = []
     /// The open questions, by the index of the variant.
-    private var asked: [Int: Asked] = [:]
+    private var openQuestions: [Int: OpenQuestion] = [:]
 
     /// The number of videos of each model that are decoded to see which reference frames they show.
     package static let inspectedVideos = 8
@@ -36,7 +40,7 @@ package struct ClipQuestions: Sendable, Equatable {
             variants[$0.pair.address.variantIndex].competes && pairs.hasClip($0.pair)
         }
         for ownVideos in paired.grouped(by: \.pair.address.variantIndex) {
-            asked[ownVideos[0].pair.address.variantIndex] = try Self.question(
+            openQuestions[ownVideos[0].pair.address.variantIndex] = try Self.question(
                 about: ownVideos, in: pairs, &reader)
         }
     }
@@ -44,29 +48,34 @@ package struct ClipQuestions: Sendable, Equatable {
     private static func question(
         about videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader
     )
-        throws -> Asked?
+        throws -> OpenQuestion?
     {
         let witnesses = try witnesses(among: videos, in: pairs, &reader)
         let matchesLength = pairs.fitting.matchesLength
-        let open = videos.map(\.pair).filter { pairs.alignment[$0.address].pace(for: $0) == .open }
-        let areMostOpen = 2 * open.count >= videos.count
+        let withUnknownStride = videos.map(\.pair).filter {
+            pairs.alignment[$0.address].pace(for: $0) == .open
+        }
+        let areMostStridesUnknown = 2 * withUnknownStride.count >= videos.count
 
-        if !areMostOpen,
+        if !areMostStridesUnknown,
             let question = ClipQuestion(
                 askedBy: witnesses.filter { $0.pace != .open }, matchesLength: matchesLength)
         {
-            if case .copies = question { return Asked(question: question, affectsSets: false) }
-            return Asked(question: question, affectsSets: pairs.areReferenceSet)
+            if case .copies = question { return OpenQuestion(question: question, affectsSets: false) }
+            return OpenQuestion(question: question, affectsSets: pairs.areReferenceSet)
         }
-        guard !open.isEmpty else { return nil }
+        guard !withUnknownStride.isEmpty else { return nil }
 
-        let fitting = witnesses.filter { $0.evidence.timing != nil && (areMostOpen || $0.pace == .open) }
+        let fitting = witnesses.filter {
+            $0.evidence.timing != nil && (areMostStridesUnknown || $0.pace == .open)
+        }
         let fit = ClipQuestion.Fit(of: fitting, matchesLength: matchesLength)
-        let hasRates = open.allSatisfy { pairs.alignment[$0.address].rateRatio(for: $0) != nil }
-        // Equal names alone do not make a separate set of references the samples' own.
-        return Asked(
+        let hasRates = withUnknownStride.allSatisfy { pairs.alignment[$0.address].rateRatio(for: $0) != nil }
+        // Distribution metrics are affected only if the references really are the samples' own videos. A link or matching
+        // frames show that; equal file names alone do not.
+        return OpenQuestion(
             question: .longerReference(hasRates: hasRates, fit),
-            videos: areMostOpen ? nil : Set(open.map(\.address)),
+            videos: areMostStridesUnknown ? nil : Set(withUnknownStride.map(\.address)),
             affectsSets: pairs.areReferenceSet && (pairs.areLinked || fit != nil))
     }
 
@@ -100,16 +109,16 @@ package struct ClipQuestions: Sendable, Equatable {
     }
 
     func isOpen(for video: PlannedFrames.Address) -> Bool {
-        guard let asked = asked[video.variantIndex] else { return false }
-        return asked.videos?.contains(video) ?? true
+        guard let openQuestion = openQuestions[video.variantIndex] else { return false }
+        return openQuestion.videos?.contains(video) ?? true
     }
 
     private func affects(_ metric: MetricInfo, ofVariant variantIndex: Int) -> Bool {
-        guard let asked = asked[variantIndex] else { return false }
-        if metric.neededInputs.contains(.referenceSet) { return asked.affectsSets }
+        guard let openQuestion = openQuestions[variantIndex] else { return false }
+        if metric.neededInputs.contains(.referenceSet) { return openQuestion.affectsSets }
         guard metric.neededInputs.contains(.realClip) else { return false }
         // Such a metric scores the given frames by definition.
-        if case .copies = asked.question { return !metric.id.hasSuffix("with-first") }
+        if case .copies = openQuestion.question { return !metric.id.hasSuffix("with-first") }
         return true
     }
 
@@ -127,7 +136,7 @@ package struct ClipQuestions: Sendable, Equatable {
         let models = variants.indices.filter { variants[$0].competes }
         let impossible = metrics.filter { metric in
             !models.isEmpty
-                && models.allSatisfy { affects(metric, ofVariant: $0) && asked[$0]?.videos == nil }
+                && models.allSatisfy { affects(metric, ofVariant: $0) && openQuestions[$0]?.videos == nil }
         }
         guard !impossible.isEmpty else { return }
         throw Unanswered(description: warnings(about: metrics).texts.joined(separator: ".\n") + ".")
@@ -144,11 +153,11 @@ package struct ClipQuestions: Sendable, Equatable {
 extension ClipQuestions {
     /// Returns a warning for each question that affects any of these metrics.
     package func warnings(about metrics: [MetricInfo]) -> [Note] {
-        asked.keys.sorted().grouped(by: text(ofVariant:)).compactMap { alike in
-            let affected = metrics.filter { affects($0, ofVariant: alike[0]) }.map(\.id)
-            guard !affected.isEmpty, let text = text(ofVariant: alike[0]) else { return nil }
-            var subject = RunWarnings.listed(alike.map { variants[$0].withShownTitle.title })
-            if let samples = asked[alike[0]]?.videos?.map(\.sample).sorted().uniqued() {
+        openQuestions.keys.sorted().grouped(by: text(ofVariant:)).compactMap { variantIndices in
+            let affected = metrics.filter { affects($0, ofVariant: variantIndices[0]) }.map(\.id)
+            guard !affected.isEmpty, let text = text(ofVariant: variantIndices[0]) else { return nil }
+            var subject = RunWarnings.listed(variantIndices.map { variants[$0].withShownTitle.title })
+            if let samples = openQuestions[variantIndices[0]]?.videos?.map(\.sample).sorted().uniqued() {
                 subject += " in \(CountText.text(samples.count, "sample")) (\(RunWarnings.listed(samples)))"
             }
             return Note(
@@ -158,11 +167,11 @@ extension ClipQuestions {
     }
 
     private func text(ofVariant variantIndex: Int) -> String? {
-        guard let question = asked[variantIndex]?.question else { return nil }
-        let alike = asked.keys.sorted().filter { asked[$0]?.question == question }
-        guard alike.count < variants.count(where: \.competes) else { return question.text(for: []) }
+        guard let question = openQuestions[variantIndex]?.question else { return nil }
+        let variantIndices = openQuestions.keys.sorted().filter { openQuestions[$0]?.question == question }
+        guard variantIndices.count < variants.count(where: \.competes) else { return question.text(for: []) }
         // Commas separate the values of an option.
-        let names = alike.compactMap { variants[$0].optionNames.first { !$0.contains(",") } }
+        let names = variantIndices.compactMap { variants[$0].optionNames.first { !$0.contains(",") } }
         return question.text(for: names.uniqued())
     }
 }

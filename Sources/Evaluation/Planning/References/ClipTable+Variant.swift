@@ -3,7 +3,14 @@ import Benchmarks
 import Foundation
 
 extension ClipTable {
-    /// The reference clips of one model: its planned rule, completed with the length, sizes and window of its videos.
+    /// The reference clips of one model. A clip is the part of a sample's real video that the model's video should show.
+    ///
+    /// For example, a model makes 16 frames of 256×256 at stride 3. Its clips are the real frames 0, 3, …, 45, brought to
+    /// 256×256. The fit says how the model has done that with its input image (cropped, stretched or padded), and the window is
+    /// the resulting area.
+    ///
+    /// `rule` has what options and settings state. Whatever it leaves unknown, such as the length or the fit, is taken from the
+    /// majority of the model's videos.
     package struct VariantClips {
         /// The known facts about one of the model's videos.
         struct Video {
@@ -42,7 +49,8 @@ extension ClipTable {
 
             // One broken video must not give its model other references than the rest have.
             let lengths = videos.compactMap(\.format.frames)
-            length = lengths.grouped(by: \.self).first { 2 * $0.count > lengths.count }?.first ?? rule.frames
+            let majorityLength = lengths.grouped(by: \.self).first { 2 * $0.count > lengths.count }?.first
+            length = majorityLength ?? rule.frames
             fit = (rule.fit ?? bestFit).map(simplestFit)
         }
 
@@ -194,17 +202,19 @@ extension ClipTable.VariantClips {
     }
 
     private var reducedCut: ClipCut {
-        func shared<Value: Hashable>(_ values: [Value]) -> Value? { Set(values).count == 1 ? values[0] : nil }
+        func commonValue<Value: Hashable>(_ values: [Value]) -> Value? {
+            Set(values).count == 1 ? values[0] : nil
+        }
         let results = reductions.values.map(\.result)
         let strides = reductions.keys.filter { !isOpen($0) }.compactMap { reducedStride(of: $0) }
 
         var cut = ClipCut.uncut
-        cut.frames = shared(results.map(\.frames))
-        cut.width = shared(results.map(\.width))
-        cut.height = shared(results.map(\.height))
+        cut.frames = commonValue(results.map(\.frames))
+        cut.width = commonValue(results.map(\.width))
+        cut.height = commonValue(results.map(\.height))
         cut.offset = rule.offset
         cut.window = .crop
-        if let stride = shared(strides) {
+        if let stride = commonValue(strides) {
             cut.pace = .stride(stride)
         } else {
             cut.pace = .rates(strides.isEmpty ? [] : Set(reductions.values.map(\.rate)).sorted())

@@ -4,6 +4,11 @@ import Media
 import Metrics
 
 /// The reference clip of each variant and sample, where the references are the samples' own videos.
+///
+/// A clip is the part of a real video that a model's video should show, such as 16 frames at stride 3 from the input frame,
+/// cropped to 256×256. Models with different lengths or strides get different clips of the same video. The plan's `CutRules`,
+/// called cuts, have what is known beforehand; this table completes them from the models' videos, and words the notes about
+/// them.
 package struct ClipTable {
     /// The clips of each variant, by its index.
     package let models: [ClipTable.VariantClips]
@@ -36,10 +41,9 @@ package struct ClipTable {
             var format = VideoHeader(
                 width: seen.width, height: seen.height, frames: seen.frames, rate: seen.framesPerSecond)
             // The store has a default rate for arrays and folders of frames, which is no evidence of a stride.
-            if cuts.rules[video.variantIndex].strideOrigin == .videos,
-                plan.variants[video.variantIndex].kind == .imported,
-                !MediaPath(found.path).canStateFrameRate
-            {
+            let isStrideInferred = cuts.rules[video.variantIndex].strideOrigin == .videos
+            let isImported = plan.variants[video.variantIndex].kind == .imported
+            if isStrideInferred, isImported, !MediaPath(found.path).canStateFrameRate {
                 format.rate = plan.frameSelection(of: video).rate
             }
             videos[video.variantIndex, default: []].append(
@@ -86,11 +90,11 @@ package struct ClipTable {
         guard let sample = real.sample else { return [] }
         let known = models.indices.filter { self[$0, sample] != nil }
         let clips = known.map { variantIndex -> ReferenceVideo in
-            let lender = lender(ofClipOf: sample, to: variantIndex, among: known)
+            let clipOwner = clipOwner(ofClipOf: sample, to: variantIndex, among: known)
             var video = ReferenceVideo(
-                path: real.path, clip: models[lender].isWhole(sample) ? nil : self[lender, sample],
+                path: real.path, clip: models[clipOwner].isWhole(sample) ? nil : self[clipOwner, sample],
                 variantIndex: variantIndex, sample: sample)
-            video.view.reduction = models[lender].reductions[sample]
+            video.view.reduction = models[clipOwner].reductions[sample]
             return video
         }
         guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip && $0.view == shared.view })
@@ -101,14 +105,15 @@ package struct ClipTable {
 
     /// Returns the variant whose clip this variant uses. Variants whose reduced clips show the same moments share one, so that
     /// they are compared with the very same pixels.
-    private func lender(ofClipOf sample: String, to variantIndex: Int, among known: [Int]) -> Int {
-        let own = models[variantIndex]
-        guard let stride = own.reducedStride(of: sample) else { return variantIndex }
-        let alike = known.filter { index in
-            models[index].reducedStride(of: sample) == stride && models[index].rule.offset == own.rule.offset
+    private func clipOwner(ofClipOf sample: String, to variantIndex: Int, among known: [Int]) -> Int {
+        let variantClips = models[variantIndex]
+        guard let stride = variantClips.reducedStride(of: sample) else { return variantIndex }
+        let showingSameMoments = known.filter { index in
+            models[index].reducedStride(of: sample) == stride
+                && models[index].rule.offset == variantClips.rule.offset
         }
         func unevenness(_ index: Int) -> Double { models[index].reductions[sample]?.unevenness ?? 0 }
-        return alike.min { unevenness($0) < unevenness($1) } ?? variantIndex
+        return showingSameMoments.min { unevenness($0) < unevenness($1) } ?? variantIndex
     }
 }
 

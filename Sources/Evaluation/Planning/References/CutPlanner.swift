@@ -6,6 +6,12 @@ import Hashing
 import Media
 
 /// Decides the `CutRules`: the stride, offset and window with which reference clips are cut from the samples' own videos.
+///
+/// For example, a model that makes 16 frames at stride 3 is compared with frames 0, 3, …, 45 of each real video. The offset is
+/// the real frame to start from, and the window is the area of the picture.
+///
+/// `plan` reads the format of each real video and derives a rule for each variant. Videos from `--reference` may have been cut
+/// by the user already, so it then checks whether any of them needs cutting at all.
 struct CutPlanner {
     struct Result {
         var cuts: CutRules
@@ -59,10 +65,12 @@ struct CutPlanner {
         if !moments.isEmpty { cuts.moments = GivenReferences.hash(of: moments.map(\.value)) }
         let survey = try survey(cuts)
         guard survey.hasClips else { return nil }
-        if survey.toCut == 0 {
+        if survey.needingCut == 0 {
             let usesAllGiven = Set(files.values).isSuperset(of: sources.matching.given)
-            // Rules would change no value then, but the plan's hash, so that stored runs would not resume.
-            if usesAllGiven, survey.whole.count == cuts.rules.count * sources.samples.count { return nil }
+            let areAllWhole = survey.whole.count == cuts.rules.count * sources.samples.count
+            // If every given video is used as it is, rules would change no score. They would change the plan's hash, though, and
+            // stored runs could not be resumed.
+            if usesAllGiven, areAllWhole { return nil }
             cuts.areCutAlready = true
         }
         return Result(cuts: cuts, files: files)
@@ -135,12 +143,13 @@ struct CutPlanner {
     private struct Survey {
         /// The variants and samples whose clip is all of the real video.
         var whole: Set<PlannedFrames.Address> = []
-        var toCut = 0
+        var needingCut = 0
         var shorterThanVideo = 0
         var pairs = 0
 
-        /// Real videos that are mostly shorter than the models' own cannot be what these were asked to make.
-        var hasClips: Bool { whole.count + toCut > 0 && 2 * shorterThanVideo <= pairs }
+        /// Whether clips can be taken from the real videos. If most of them are shorter than the models' videos, they are not
+        /// what the models were asked to make, and count as a separate reference set.
+        var hasClips: Bool { whole.count + needingCut > 0 && 2 * shorterThanVideo <= pairs }
     }
 
     private mutating func survey(_ cuts: CutRules) throws -> Survey {
@@ -164,7 +173,7 @@ struct CutPlanner {
                 let pairing = cuts.clip(of: address.sample, variantIndex: address.variantIndex, step: step)?
                     .pairing
             else {
-                survey.toCut += 1
+                survey.needingCut += 1
                 continue
             }
 
@@ -172,12 +181,12 @@ struct CutPlanner {
             if available < min(needed, length + pairing.offset) { survey.shorterThanVideo += 1 }
             guard available >= needed else { continue }
             let hasOnlyItsFrames =
-                pairing.offset == 0 && pairing.step == frames.shared.referenceStride ?? 1
+                pairing.offset == 0 && pairing.step == (frames.shared.referenceStride ?? 1)
                 && available < pairing.neededFrames(forVideoOf: length + 1)
             if hasOnlyItsFrames, format?.size == real.size {
                 survey.whole.insert(address)
             } else {
-                survey.toCut += 1
+                survey.needingCut += 1
             }
         }
         return survey
@@ -191,25 +200,29 @@ extension CutPlanner {
         let ownRules = variants.map { rule(of: $0, realLengths: realLengths) }
         let stated = ownRules.indices.filter { ownRules[$0].strideOrigin != .videos }
         func slowest(_ indices: [Int]) -> CutRules.Rule? {
-            indices.map { ownRules[$0] }.min { $0.stride ?? .infinity < $1.stride ?? .infinity }
+            indices.map { ownRules[$0] }.min { ($0.stride ?? .infinity) < ($1.stride ?? .infinity) }
         }
 
         var rules: [String: CutRules.Rule] = [:]
         for (planned, var rule) in zip(variants, ownRules) {
-            // A control has the format of its model, and follows it. Without one, it follows the slowest stated stride.
+            // A control, such as a still image repeated as a video, has no stride of its own. It takes that of the models with
+            // its format, or else the smallest stride that any variant states.
             let isControl = planned.variant.isControl == true
-            let alike = ownRules.indices.filter {
+            let modelsOfSameFormat = ownRules.indices.filter {
                 isControl && variants[$0].variant.competes && variants[$0].videoFormat == planned.videoFormat
             }
-            let statedAlike = alike.filter(stated.contains)
-            let followsVideos = !alike.isEmpty && statedAlike.isEmpty
+            let statedOfSameFormat = modelsOfSameFormat.filter(stated.contains)
+            let followsVideos = !modelsOfSameFormat.isEmpty && statedOfSameFormat.isEmpty
             if isControl, rule.strideOrigin == .videos, !followsVideos {
-                let leader = slowest(statedAlike) ?? slowest(stated.filter { ownRules[$0].stride != nil })
+                let leader =
+                    slowest(statedOfSameFormat) ?? slowest(stated.filter { ownRules[$0].stride != nil })
                 rule.strideOrigin = .assumed
                 rule.stride = leader == nil ? 1 : leader?.stride
                 rule.acceptsCutVideos = leader?.acceptsCutVideos
             }
-            if let model = slowest(alike), configuration.frameSelection(of: planned.variant).offset == nil {
+            if let model = slowest(modelsOfSameFormat),
+                configuration.frameSelection(of: planned.variant).offset == nil
+            {
                 rule.offset = model.offset
             }
             rules[planned.variant.id] = rule
@@ -233,7 +246,9 @@ extension CutPlanner {
             rule.stride = selection.referenceStride
             rule.strideOrigin = .option
         } else if let stride = rule.modelStride {
-            let mayBeCut = stride > 1 && rule.frames.map(realLengths.contains) ?? areGivenApart
+            // A real video with exactly the model's length was probably cut by the user, and must not be thinned out again.
+            let suggestsCutVideos = rule.frames.map(realLengths.contains) ?? areGivenApart
+            let mayBeCut = stride > 1 && suggestsCutVideos
             let areAllCut = mayBeCut && rule.frames != nil && realLengths.count == 1
             rule.stride = areAllCut ? 1 : stride
             rule.strideOrigin = areAllCut ? .alreadyCut : .model

@@ -1,6 +1,10 @@
 import Benchmarks
 
-/// How each sample's own real video is cut to its reference clip, as far as that is known before the first video.
+/// How each sample's own real video is cut to its reference clip, as far as that is known before the first video. Other code
+/// calls these rules the plan's cuts.
+///
+/// Each variant has a rule. With stride 3 and offset 1, its clip has the real frames 1, 4, 7 and so on, counted from the input
+/// image. The rule's fit says how they are cropped or stretched to the size of the video.
 ///
 /// `ClipTable` adds what only a model's videos can tell. Published protocols and separate sets of references have no cuts.
 package struct CutRules: Sendable, Hashable, Codable {
@@ -64,9 +68,11 @@ package struct CutRules: Sendable, Hashable, Codable {
     package var crop: FrameCrop?
     /// Whether neither an option nor a manifest names the real videos as references.
     var isImplied: Bool
-    /// True if the rules only choose among the references. Paired metrics then need none.
+    /// True if the user has cut the real videos already. The rules then only select the videos of the reference set, and paired
+    /// metrics do not use them.
     package var areCutAlready: Bool?
-    /// The hash of the moments that rows select in references that are given apart. No other hash of the plan covers them.
+    /// The hash of the time ranges that a manifest selects within the videos of `--reference`. No other hash of the plan covers
+    /// them.
     var moments: String?
 
     private enum CodingKeys: String, CodingKey {

@@ -7,6 +7,9 @@ import Media
 import Metrics
 
 /// The part of its input images that a variant saw. ISIM and the I2V metrics compare its videos with that part.
+///
+/// For example, a model that makes square videos from a 16:9 image has seen only its centre. Comparing its videos with the
+/// whole image would lower its scores unfairly.
 package struct ImageWindow: Sendable, Hashable, Codable {
     /// The way the model fits the image, or nil if each video's first frame decides.
     var fit: ReferenceWindow.Fit?
@@ -25,28 +28,28 @@ package struct ImageWindow: Sendable, Hashable, Codable {
         throws
         -> RGBImage?
     {
-        var area: RGBImage?
+        var croppedImage: RGBImage?
         if let crop, let cropped = try? image.cropped(to: crop, of: "") {
             let frame = try firstFrame()
             if WindowMatch(frame, real: cropped).distance < WindowMatch(frame, real: image).distance {
-                area = cropped
+                croppedImage = cropped
             }
         }
-        let source = area ?? image
-        guard changes(.init(of: source), for: size) else { return area }
+        let source = croppedImage ?? image
+        guard changes(.init(of: source), for: size) else { return croppedImage }
 
         func fitOfFirstFrame() throws -> ReferenceWindow.Fit? {
             let match = WindowMatch(try firstFrame(), real: source)
             return match.likeness == .unrelated ? nil : match.bestFits.first
         }
-        guard let fit = try fit ?? fitOfFirstFrame() else { return area }
+        guard let fit = try fit ?? fitOfFirstFrame() else { return croppedImage }
         let shape: ReferenceWindow.Fit = fit == .stretch ? .crop : fit
         return fit.frame(source, size: shape.windowSize(in: .init(of: source), for: size))
     }
 
     /// Whether a video of this size shows anything but the whole, undistorted image.
     fileprivate func changes(_ image: ReferenceWindow.Size, for video: ReferenceWindow.Size) -> Bool {
-        image.hasOtherShape(than: video) || fit == .shortSide && image.width < image.height
+        image.hasOtherShape(than: video) || (fit == .shortSide && image.width < image.height)
     }
 }
 

@@ -32,29 +32,32 @@ struct PairEvidence: Codable {
     {
         let video = try VideoReader(path: path)
         guard !video.properties.traits.contains(.setOfImages) else { return }
-        var leading: [RGBImage] = []
+        var firstFrames: [RGBImage] = []
         var frames: [PixelGrid] = []
         while let whole = try video.next() {
             let frame = try view.frames([whole], from: frames.count, of: path)[0]
-            if leading.count < TimingSearch.frames { leading.append(frame) }
+            if firstFrames.count < TimingSearch.frames { firstFrames.append(frame) }
             frames.append(PixelGrid(frame))
         }
-        guard let first = leading.first else { return }
+        guard let first = firstFrames.first else { return }
 
+        // Read the real frames that the search looks at, and those that the planned timing compares with the video.
         let pairing = clip.pairing
         let start = max(0, pairing.offset)
         let searched = start..<start + TimingSearch.realFrames
-        let partners = frames.indices.map(pairing.referenceFrame)
+        let plannedRealFrames = frames.indices.map(pairing.referenceFrame)
         let reader = try openReal()
         var real: [Int: PixelGrid] = [:]
-        try Self.read(Set(searched).union(partners.compactMap(\.self)), of: clip, reader, like: first) {
+        try Self.read(
+            Set(searched).union(plannedRealFrames.compactMap(\.self)), of: clip, reader, like: first
+        ) {
             real[$0] = PixelGrid($1)
         }
         guard real[start] != nil else { return }
 
         var copies = CopySearch()
-        for (number, partner) in partners.enumerated() {
-            guard let partner, let grid = real[partner] else { continue }
+        for (number, realFrame) in plannedRealFrames.enumerated() {
+            guard let realFrame, let grid = real[realFrame] else { continue }
             copies.add(frames[number], number: number, real: grid)
         }
         leadingCopies = copies.leading
@@ -72,11 +75,13 @@ struct PairEvidence: Codable {
         hasMotion = search.hasMotion
         let expected = FrameTiming(stride: pairing.step, offset: pairing.offset - start)
         timing = search.timing(expecting: expected, likelyStrides: likelyStrides)
+        // The search uses coarse grids of pixels, on which several offsets may fit equally well. Whole frames decide between
+        // those, and the planned offset wins a tie. The search counts offsets from `start`.
         if let found = timing, found != expected {
             let tied = search.offsets(tiedWith: found).map {
                 FrameTiming(stride: found.stride, offset: start + $0)
             }
-            let best = try Self.closest(of: tied, to: leading, clip, openReal).map { $0.offset - start }
+            let best = try Self.closest(of: tied, to: firstFrames, clip, openReal).map { $0.offset - start }
             if best.contains(expected.offset) {
                 timing?.offset = expected.offset
             } else if best.count == 1 {

@@ -18,6 +18,13 @@ struct PlannedClips {
 }
 
 extension PlanResolver {
+    /// Decides what each video is compared with.
+    ///
+    /// 1. `FramePlanner` applies the user's frame options.
+    /// 2. `ReferenceLinks` finds each sample's real video.
+    /// 3. `CutPlanner` decides the cuts: which frames and pixels of that video form its reference clip.
+    /// 4. With `--real-clips`, those clips become a further variant, which is scored like a model.
+    /// 5. `VideoPairs` aligns each video with its clip, and asks the user if the alignment is in doubt.
     func clips(
         _ sources: RunSources, _ variants: PlannedVariants, _ samples: [SampleRecord], testSetHash: String,
         _ configuration: RunConfiguration
@@ -43,21 +50,22 @@ extension PlanResolver {
         let testSet = sources.testSet
         let readsPairs = sources.selection.reads(.realClip)
         let mayCutSet = !testSet.definition.prescribesClips && testSet.definition.source != .procedural
-        var checked: VideoPairs?
-        if readsPairs || readsClips && mayCutSet {
-            checked = try VideoPairs(
+        var checkedPairs: VideoPairs?
+        if readsPairs || (readsClips && mayCutSet) {
+            checkedPairs = try VideoPairs(
                 sources.matching, ownCuts: cuts, for: sources.samples, in: testSet, hash: testSetHash,
                 configuration,
                 frames)
         }
-        try checked?.questions.requireAnswers(for: Self.named(sources.selection.metrics, in: configuration))
-        if cuts == nil, let checked, checked.areReferenceSet, checked.areLinked {
-            reference.thin(by: checked.stridesByTime(of: frames.videos))
+        try checkedPairs?.questions.requireAnswers(
+            for: Self.named(sources.selection.metrics, in: configuration))
+        if cuts == nil, let checkedPairs, checkedPairs.areReferenceSet, checkedPairs.areLinked {
+            reference.thin(by: checkedPairs.stridesByTime(of: frames.videos))
         }
         return PlannedClips(
             variants: variants, frames: frames, cuts: cuts?.cuts, reference: reference,
             otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
-            pairs: readsPairs ? checked : nil, checkedPairs: checked)
+            pairs: readsPairs ? checkedPairs : nil, checkedPairs: checkedPairs)
     }
 
     /// The metrics that the user has asked for by their own names. Defaults and members of groups stop no command.

@@ -25,7 +25,8 @@ extension PlanResolver {
                 hash: GivenReferences.hash(of: videos.map(\.path)))
         }
 
-        /// Reads real videos that have no cuts, such as each model's own, at the strides of their pairs.
+        /// Sets the stride at which each reference video is read, by its path, so that distribution metrics see the same frames
+        /// as paired metrics. The strides become part of the hash.
         mutating func thin(by strides: [String: Double]) {
             guard case .videos(var videos) = source, let hash = planned?.hash, !strides.isEmpty else {
                 return
@@ -35,7 +36,8 @@ extension PlanResolver {
             planned?.hash = SHA256.hex(of: "\(hash) at \(videos.map { $0.stride ?? 1 })".utf8)
         }
 
-        /// Describes their clips as far as they are known, for the dry run and its estimates.
+        /// Replaces each real video with the clips that will be cut from it, as far as they are known. Dry runs and estimates
+        /// use these.
         mutating func cut(to clips: ClipTable) {
             guard case .videos(let videos) = source else { return }
             planned?.title = clips.title
@@ -161,7 +163,7 @@ extension RunPlan {
     var hasStridesForSeparateSet: Bool {
         guard hashed.cuts == nil, let frames = hashed.frames else { return false }
         return frames.variants.contains {
-            $0.referenceStride != nil && $0.referenceStride != frames.shared.referenceStride ?? 1
+            $0.referenceStride != nil && $0.referenceStride != (frames.shared.referenceStride ?? 1)
         }
     }
 

@@ -2,9 +2,11 @@ import Analysis
 import Benchmarks
 import Media
 
-/// Scores the reference clips of a test set of videos like a model's videos, to show what real motion gets.
+/// The variant that `--real-clips` adds. It scores the reference clips like a model's videos, so that tables get a column which
+/// shows what real motion achieves.
 ///
-/// The clips are stored before any model has generated, so their cut must be known when the plan is made.
+/// The clips are cut from the samples' real videos with the length, stride and size of one model. They are stored before any
+/// model has generated, so these have to be known when the plan is made.
 package struct RealClipColumn {
     let variant: PlannedVariant
     let rule: CutRules.Rule
@@ -30,10 +32,12 @@ package struct RealClipColumn {
         let videos = try planner.finishedVideos(checkedAgainst: cuts)
         let hasModel = variants.contains(where: \.variant.competes)
         for (index, planned) in variants.enumerated() {
-            guard hasModel ? planned.variant.competes : planned.variant.isControl == true else { continue }
+            let isCandidate = hasModel ? planned.variant.competes : planned.variant.isControl == true
+            guard isCandidate else { continue }
             let clips = ClipTable.VariantClips(cuts.cuts, variantIndex: index, videos: videos[index] ?? [])
             guard let rule = clips.completeRule else { continue }
-            guard !planned.variant.competes || !cuts.files.keys.contains(where: clips.isOpen) else {
+            let hasUnknownStride = planned.variant.competes && cuts.files.keys.contains(where: clips.isOpen)
+            if hasUnknownStride {
                 throw RunnerError.option(
                     "--real-clips", expected: "a known stride for \(planned.variant.withShownTitle.title)",
                     found: "longer real videos of another or an unknown frame rate",

@@ -33,7 +33,7 @@ struct ReferenceLinks {
         if all.isEmpty, sources.references.planned == nil {
             all = Self.oneForEachSample(sources.finished.all.map(\.sample))
         } else if all.isEmpty {
-            all = try confirmed(namesakes).merging(copiesOfOwnVideos) { _, preferred in preferred }
+            all = try confirmed(filesMatchedByName).merging(copiesOfOwnVideos) { _, preferred in preferred }
         }
         for sample in samples { files[sample.id] = all[sample.id] }
     }
@@ -48,7 +48,7 @@ struct ReferenceLinks {
         return files
     }
 
-    private var namesakes: [String: String] {
+    private var filesMatchedByName: [String: String] {
         let named = sources.matching.files.map { key, file in
             var sample = Sample(id: key.sample, category: Manifest.defaultCategory)
             sample.reference = try? file.get()
@@ -71,9 +71,13 @@ struct ReferenceLinks {
         return files
     }
 
-    /// Returns the links by name that first frames confirm. Equal names prove nothing, because two unrelated sets may both be
-    /// numbered. Once the naming is confirmed, only an input image can cancel a single link: a model must not lose the samples
-    /// that it gets wrong.
+    /// Returns those matches by file name that first frames confirm, by sample id.
+    ///
+    /// Equal names alone prove nothing: two unrelated sets may both be called `1.mp4`, `2.mp4` and so on. So the input images,
+    /// or the first frames of some model, have to resemble the real videos; otherwise the result is empty.
+    ///
+    /// After that, a single match is dropped only if the sample's input image is unrelated to the real video and none of its
+    /// videos resembles it. A bad video alone drops nothing, or a model would escape the scores of its worst samples.
     private mutating func confirmed(_ named: [String: String]) throws -> [String: String] {
         func confirms(_ evidence: [WindowMatch.Likeness]) -> Bool {
             evidence.contains(.same) || 2 * evidence.count { $0 == .similar } > evidence.count
@@ -125,13 +129,13 @@ struct ReferenceLinks {
     /// The linked samples whose listed input image is not a frame at which their clips start.
     mutating func samplesWithOtherInputFrame() throws -> [String] {
         let starts = startFrames
-        let differ = try PlanningProgress.map(samples, "comparing first frame") { sample in
+        let hasOtherFrame = try PlanningProgress.map(samples, "comparing first frame") { sample in
             guard sample.sample.image != nil, let real = files[sample.id] else { return false }
             return try fact("other frame", ofImageOf: sample, in: real) {
                 try Self.isOtherFrame(than: starts, $0)
             } == true
         }
-        return zip(samples, differ).filter(\.1).map(\.0.id)
+        return zip(samples, hasOtherFrame).filter(\.1).map(\.0.id)
     }
 
     /// Whether the image is none of the frames `starts`. Resizing and compression also change an image, so one that resembles a
@@ -139,17 +143,20 @@ struct ReferenceLinks {
     private static func isOtherFrame(than starts: [Int], _ match: (Int) throws -> WindowMatch?) throws -> Bool
     {
         let noise: Float = 0.03
-        let reach = 32
+        let searchRadius = 32
         var ofStarts: [WindowMatch] = []
         var nearest = Float.infinity
-        for number in Set(starts.flatMap { max(0, $0 - reach)...$0 + reach }).sorted() {
+        for number in Set(starts.flatMap { max(0, $0 - searchRadius)...$0 + searchRadius }).sorted() {
             guard let found = try match(number) else { break }
             nearest = min(nearest, found.distance)
             guard starts.contains(number) else { continue }
             if found.distance <= noise { return false }
             ofStarts.append(found)
         }
-        return ofStarts.allSatisfy { $0.likeness < .similar || nearest < 0.5 * $0.distance }
+        return ofStarts.allSatisfy { start in
+            let hasMuchCloserFrame = nearest < 0.5 * start.distance
+            return start.likeness < .similar || hasMuchCloserFrame
+        }
     }
 
     /// - Parameter find: gets a function that compares the image with the real frame of a number. Numbers must not decrease.

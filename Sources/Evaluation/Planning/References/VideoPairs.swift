@@ -37,7 +37,11 @@ package struct PlannedVideoKey: Hashable, Sendable {
     }
 }
 
-/// The real video that paired metrics read beside each video. They are matched once, when the plan is made.
+/// Pairs each video of a plan with the real video that metrics such as PSNR compare it with, frame by frame.
+///
+/// The pairs are matched once, when the plan is made. For each video, this type knows the real file, which of its frames form
+/// the reference clip, or why there is none. If the right frames are in doubt, it holds a `ClipQuestion` for the user. It also
+/// makes the texts that identify a clip in the keys of stored scores.
 package struct VideoPairs: Sendable {
     package struct Video {
         /// The sample, with any inputs that only this video has.
@@ -86,7 +90,9 @@ package struct VideoPairs: Sendable {
         in testSet: any TestSet, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
-        (self.testSet, self.hash, fitting) = (testSet, hash, configuration.fitting)
+        self.testSet = testSet
+        self.hash = hash
+        fitting = configuration.fitting
         cuts = ownCuts?.cuts.areCutAlready == true ? nil : ownCuts?.cuts
         prescribed = testSet.definition.clipStride == nil ? nil : testSet.protocolSettings
         let matched = matching.files
@@ -114,9 +120,11 @@ package struct VideoPairs: Sendable {
             }
             reasons[sample.id, default: []].append((key.video, reason?.parts))
         }
-        gaps = reasons.compactMapValues { videos in
-            videos.allSatisfy { $0.parts == videos[0].parts }
-                ? videos[0].parts.map { ["": $0] } : videos.reduce(into: [:]) { $0[$1.video] = $1.parts }
+        gaps = reasons.compactMapValues { videos -> [String: [String]]? in
+            // A reason that all videos of a sample share is stored once, under the empty key.
+            let haveSameReason = videos.allSatisfy { $0.parts == videos[0].parts }
+            if haveSameReason { return videos[0].parts.map { ["": $0] } }
+            return videos.reduce(into: [:]) { byVideo, gap in byVideo[gap.video] = gap.parts }
         }
         alignment = try frames.pairs(with: self, samples, fitting: fitting)
         try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
@@ -236,7 +244,8 @@ package struct VideoPairs: Sendable {
 extension VideoPairs {
     /// Identifies the frames that a video is compared with; nil if it has no clip. It begins with the hash of the clip's file.
     func identity(of video: Video) -> String? {
-        // A score that was stored before its question was asked must not pass for the answer.
+        // While a video has an open question, its key differs. Otherwise a score that was stored without that check would be
+        // reused.
         let mark = unanswered.contains(video.address) ? " unanswered" : ""
         let frames = alignment[video.address].id + windowID(of: video.address)
         return sourceID(of: video).map { $0 + frames + mark }

@@ -29,12 +29,16 @@ package struct DeviceList: Sendable, Hashable {
         let parts = name.split(separator: ",", omittingEmptySubsequences: false).enumerated().map {
             index, part in
             let part = part.filter { !$0.isWhitespace }
-            return index > 0 && name.hasPrefix("cuda:") && Int(part) != nil ? "cuda:\(part)" : String(part)
+            // `cuda:0,1` is short for `cuda:0,cuda:1`.
+            let isGPUNumber = index > 0 && name.hasPrefix("cuda:") && Int(part) != nil
+            return isGPUNumber ? "cuda:\(part)" : String(part)
         }
         let devices = try parts.map(Device.init(named:))
         let gpus = devices.filter { $0.name.hasPrefix("cuda") }
         // The kind of device is part of a result's identity.
-        guard gpus.count == devices.count ? Set(gpus).count == gpus.count : Set(devices).count == 1 else {
+        let areAllGPUs = gpus.count == devices.count
+        let canShareRun = areAllGPUs ? Set(gpus).count == gpus.count : Set(devices).count == 1
+        guard canShareRun else {
             throw RunnerError.option(
                 "--device", expected: "different GPUs, or devices of one kind", found: name,
                 advice: "For example: --device cuda:0,1 or --device cuda:all.")
@@ -67,7 +71,8 @@ package struct DeviceList: Sendable, Hashable {
     ///
     /// - Throws: `AcceleratorError` without a driver or a GPU, `RunnerError.option` for a number that no GPU has.
     package func devices() throws -> [Device] {
-        guard name == Self.allGPUs || listed.count > 1 && first.name.hasPrefix("cuda") else { return listed }
+        let namesSeveralGPUs = listed.count > 1 && first.name.hasPrefix("cuda")
+        guard name == Self.allGPUs || namesSeveralGPUs else { return listed }
         let count = try Self.hasMIGInstances ? Self.visible.count : CUDADriver.deviceCount()
         let present = try (0..<count).map { try Device(named: "cuda:\($0)") }
         guard name != Self.allGPUs else { return present }

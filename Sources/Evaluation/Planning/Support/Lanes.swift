@@ -14,7 +14,9 @@ package enum Lanes {
                 min(DeviceGraph.videosInFlight, Compute.current.threads, ProcessMemory.available / (2 << 30)))
         }
         // Without networks the time goes into decoding, which gains most from one thread a file.
-        let (threads, memory) = hasNetworks ? (4, 4 << 30) : (1, 2 << 30)
-        return max(1, min(most, Compute.current.threads / threads, ProcessMemory.available / memory))
+        let threadsPerLane = hasNetworks ? 4 : 1
+        let bytesPerLane = hasNetworks ? 4 << 30 : 2 << 30
+        return max(
+            1, min(most, Compute.current.threads / threadsPerLane, ProcessMemory.available / bytesPerLane))
     }
 }

@@ -11,6 +11,7 @@ package final class PlanningProgress: Sendable {
     @TaskLocal package static var current: PlanningProgress?
 
     private let show: @Sendable (Step?) -> Void
+    /// The time that planning may still take before any progress is shown, so that quick commands print none.
     private let remainingSilence = Mutex(Duration.seconds(1.5))
 
     /// - Parameter show: gets nil when a kind of work has ended.

@@ -163,7 +163,8 @@ package struct PlanFileProblem: Sendable, Hashable {
     package static let commandLine = 0
 
     package init(line: Int, _ text: String) {
-        (self.line, self.text) = (line, text)
+        self.line = line
+        self.text = text
     }
 }
 

@@ -17,7 +17,7 @@ public struct AblationRows: Sendable, Hashable {
     /// `factorial` stand for several rows. The names that tables print work too, in any letter case: `w/o FrameInit & T.Cond.`.
     public init(_ text: String) {
         self.text = text
-        // A label of three or more components has commas of its own.
+        // Commas separate rows, but a printed label such as `w/o A, B & C` has commas of its own. These become `+` first.
         let joined = text.replacing(#/w/o(?:(?!w/o)[^&])*&/#.ignoresCase()) {
             $0.0.replacing(", ", with: "+")
         }
@@ -47,9 +47,10 @@ public struct AblationRows: Sendable, Hashable {
     package func limited(to components: [ModelComponent]) -> AblationRows? {
         var ownRows = self
         ownRows.rows = rows.filter { Self.can(run: $0, components) }
-        let isRival =
-            components.isEmpty || ownRows.rows != rows && ownRows.rows.allSatisfy { $0 == .without([]) }
-        return isRival ? nil : ownRows
+        let hasLostRows = ownRows.rows != rows
+        let hasOnlyFullModel = ownRows.rows.allSatisfy { $0 == .without([]) }
+        if components.isEmpty || (hasLostRows && hasOnlyFullModel) { return nil }
+        return ownRows
     }
 
     /// Whether some of the models can run each row.

@@ -50,7 +50,7 @@ struct BundledFactory: ModelFactory {
     private let commonWeights: String
     private let otherWeights: WeightChoice
     private let standsInForOfficial: Bool
-    private var opened: [Networks: BuiltGenerator] = [:]
+    private var builtByNetworks: [Networks: BuiltGenerator] = [:]
 
     /// - Parameters:
     ///   - weights: those of variants that name none.
@@ -94,7 +94,8 @@ struct BundledFactory: ModelFactory {
         let warnings = try GeneratorRegistry.checkWeights(
             of: type.id, setup, ofMetrics: WeightChoice(commonWeights))
         if standsInForOfficial, setup.weights.includesOfficial {
-            // They have the shapes, and so the cost, of the official ones. The salt keeps checkpoints apart.
+            // Random weights have the shapes, and so the cost, of the official ones. The salt gives each checkpoint its own
+            // identity.
             let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
             let customEntries = setup.weights.entries.prefix { $0 != .official }
             setup.weights = customEntries.isEmpty ? standIn : .list(customEntries + [standIn])
@@ -104,20 +105,20 @@ struct BundledFactory: ModelFactory {
         let others = GeneratedFirstFrame.removed(from: setup.options)
         let key = Networks(
             weights: weights, firstFrameOptions: setup.options.filter { others[$0.key] == nil })
-        if var built = opened[key], let withOptions = built.generator.abilities.withOptions {
+        if var built = builtByNetworks[key], let withOptions = built.generator.abilities.withOptions {
             try GeneratorRegistry.check(setup.options, for: type.id)
             built.generator = try withOptions(setup)
             return built
         }
         var built = BuiltGenerator(
-            generator: try GeneratorRegistry.make(type.id, setup), networks: opened.count,
+            generator: try GeneratorRegistry.make(type.id, setup), networks: builtByNetworks.count,
             values: type.descriptor.isControl ? [] : [VariantSetting(VariantSetting.weights, weights)],
             warnings: warnings)
         if type.id == ConsistI2VGenerator.id, let unet = built.generator.identity.weights.first {
             built.checkpoint = try ConsistI2VModel.record(
                 of: sources, sha256: unet.sha256, locator: setup.locator)
         }
-        opened[key] = built
+        builtByNetworks[key] = built
         return built
     }
 
@@ -243,7 +244,8 @@ struct CustomFactory: ModelFactory {
 
     mutating func build(_ values: SettingValues, reference: ReferenceSetup?) throws -> BuiltGenerator {
         let options = values.filter { first.optionNames.contains($0.key) }
-        // A switch with several values is an ablation, whose full model has none of them.
+        // The script was started once with the first value of each setting, and that generator can serve as the first variant.
+        // It cannot if that value has switched off a component which this variant has.
         let dropsSwitch = components.contains {
             options[$0.option] == nil && first.options[$0.option] == .flag($0.offValue)
         }

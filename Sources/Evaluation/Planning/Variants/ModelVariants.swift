@@ -1,6 +1,12 @@
 import Generators
 
 /// The variants of one model: every combination of the levels of its factors, and of the rows of an ablation.
+///
+/// A factor is a setting with several values, its levels. A row says which components an ablation switches off. For example,
+/// `--vary steps=10,25` with the rows `full` and `w/o FrameInit` gives four variants.
+///
+/// `plan` builds a generator for each combination, drops combinations that turn out to be the same, warns of settings without
+/// effect, and names the variants.
 struct ModelVariants {
     /// One level of a factor.
     private struct Choice: Hashable {
@@ -83,7 +89,7 @@ struct ModelVariants {
             return flag != component.offValue
         }
         return [true, false].filter(states.contains).flatMap { isOn in
-            rows.map { row in components.ablation { !row.has($0) || $0 == component && !isOn } }
+            rows.map { row in components.ablation { !row.has($0) || ($0 == component && !isOn) } }
         }.uniqued()
     }
 
@@ -123,20 +129,23 @@ struct ModelVariants {
                 variants.append(variant(of: ablated, combination, values, row: row))
             }
         }
-        // Variants without some factor are the same for all its levels, and follow the others.
-        variants = variants.uniqued { Combination(choices: $0.choices, row: $0.row) }
-            .grouped(by: \.choices.count).sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
+        // A factor may not apply to a row, as τ does not without FrameInit. That row is kept once instead of once for each level,
+        // and is listed after the variants that have all factors.
+        let distinct = variants.uniqued { Combination(choices: $0.choices, row: $0.row) }
+        let byFactorCount = distinct.grouped(by: \.choices.count)
+        variants = byFactorCount.sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
         let defaultIndex = indexOfDefault(among: variants, &factory)
         if let defaultIndex { variants[defaultIndex].isDefault = true }
         // An option may have switched off what a row of the ablation switches off.
-        for alike in variants.grouped(by: { Combination(choices: $0.choices, row: ablation(of: $0)) }) {
-            planned.variants.append(variant(alike[0], of: model, defaults))
-            planned.warnings += alike.dropFirst().map {
+        for equalVariants in variants.grouped(by: { Combination(choices: $0.choices, row: ablation(of: $0)) })
+        {
+            planned.variants.append(variant(equalVariants[0], of: model, defaults))
+            planned.warnings += equalVariants.dropFirst().map {
                 "the row “\($0.row.label ?? "full")” of “\(model)” is left out: with its options and weights, it is the same "
-                    + "as the row “\(alike[0].row.label ?? "full")”"
+                    + "as the row “\(equalVariants[0].row.label ?? "full")”"
             }
         }
         planned.unused = given.map(\.name).filter { name in
@@ -155,13 +164,13 @@ struct ModelVariants {
         let unvaried = first.values.filter { !varied.contains($0.key) }
         // Asking a program for its defaults would start it once more. Defaults that contradict the other settings are no variant.
         guard choice.bundled != nil, let standard = try? factory.build(unvaried) else { return nil }
-        let alike = variants.indices.filter { index in
+        let equalVariants = variants.indices.filter { index in
             let hasOwnPrompt =
                 variants[index].values[VariantSetting.negativePrompt]?.text ?? ""
                 != unvaried[VariantSetting.negativePrompt]?.text ?? ""
             return !hasOwnPrompt && variants[index].built.generator.identity == standard.generator.identity
         }
-        return alike.count == 1 ? alike[0] : nil
+        return equalVariants.count == 1 ? equalVariants[0] : nil
     }
 
     /// Warns of the levels of a factor that are known to give the same videos.
@@ -224,10 +233,11 @@ struct ModelVariants {
         var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
         for (name, value) in values where !components.contains(where: { $0.option == name }) {
             let effect = name == VariantSetting.stopFrequency ? "ds" : name
-            // The identity of a layout video is its hash, and that of τ = 1000 is 999.
-            if !isConditional(name) || settings[effect] != nil,
-                choice.original != nil || settings[name] == nil
-            {
+            let takesEffect = !isConditional(name) || settings[effect] != nil
+            // A built-in generator's identity may hold a derived value, such as 999 for τ = 1000 or the hash of a layout video,
+            // so the given value replaces it. A custom model's own report of a value is kept.
+            let showsGivenValue = choice.original != nil || settings[name] == nil
+            if takesEffect, showsGivenValue {
                 settings[name] = VariantSetting.text(ofNumber: value.text)
             }
         }
@@ -284,18 +294,18 @@ extension ModelVariants {
         -> [VariantSetting]
     {
         // Stored toggles have the paper's three. Reports know the others by their kind, in the model's order.
-        let further = components.map(\.name).filter {
+        let otherComponents = components.map(\.name).filter {
             !components.includesPaperComponents || Ablation.Component(rawValue: $0) == nil
         }
-        let others = variant.settings.keys.sorted().filter { !further.contains($0) }
-        return (variant.choices.map(\.factor) + others + further).uniqued().map { name in
+        let others = variant.settings.keys.sorted().filter { !otherComponents.contains($0) }
+        return (variant.choices.map(\.factor) + others + otherComponents).uniqued().map { name in
             var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
             if name == VariantSetting.weights { setting.checkpoint = variant.built.checkpoint }
             setting.level = variant.choices.first { $0.factor == name }?.level.label
             if let component = components.first(where: { $0.name == name }) {
                 setting.origin = origin(of: component, in: variant)
                 setting.level = isFactor(component) ? setting.value : nil
-                setting.kind = further.contains(name) ? .component : nil
+                setting.kind = otherComponents.contains(name) ? .component : nil
             }
             if ["ds", "dt"].contains(name) {
                 setting.origin = setting.origin ?? origin(VariantSetting.stopFrequency)

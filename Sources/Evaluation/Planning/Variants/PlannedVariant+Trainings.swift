@@ -1,8 +1,11 @@
 import Analysis
 
 extension [PlannedVariant] {
-    /// The same variants with a model for each training, where one factor lists several checkpoints of several trainings.
-    /// Reports then draw a curve for each training.
+    /// The same variants, with each training as a model of its own if one factor lists several checkpoints of several
+    /// trainings.
+    ///
+    /// For example, the weights `a/checkpoint-500`, `a/checkpoint-1000` and `b/checkpoint-500` become the models `a` and `b`,
+    /// with the checkpoints as levels. Reports then draw a curve for each training.
     var separatingTrainings: [PlannedVariant] {
         var separated = self
         let withCheckpoints = indices.filter { self[$0].variant.weightsSetting?.level != nil }
@@ -11,7 +14,8 @@ extension [PlannedVariant] {
             let checkpoints = settings.compactMap(\.checkpoint)
             let trainingCount = Set(checkpoints.map(\.training)).count
             let haveOwnNames = Set(checkpoints.map { [$0.training, $0.name] }).count == settings.count
-            guard haveOwnNames, trainingCount > 1, trainingCount < checkpoints.count else { continue }
+            let someTrainingHasSeveral = trainingCount < checkpoints.count
+            guard haveOwnNames, trainingCount > 1, someTrainingHasSeveral else { continue }
 
             for index in ofModel {
                 let variant = self[index].variant

@@ -4,7 +4,9 @@ import Generators
 
 /// Joins checkpoints that were trained without some components into the ablation of one model.
 ///
-/// Their weights then are no factor of their own, because they only express which components a variant has.
+/// For example, a plan lists a full checkpoint and one that was trained without T.Cond, with otherwise equal settings. They
+/// become the rows "full" and "w/o T.Cond" of one model. The report then attributes their difference to the component, and not
+/// to the weights.
 struct RetrainedAblation {
     private(set) var variants: [PlannedVariant]
     private(set) var warnings: [String] = []
@@ -79,7 +81,9 @@ extension PlannedVariant {
         let components = (abilities?.components ?? []).flatMap { [$0.name, $0.option] }
         let ignored = ModelVariants.frameInitSettings.union(components + [VariantSetting.weights])
         return (variant.settings ?? []).filter {
-            $0.level != nil && ModelVariants.frameInitSettings.contains($0.name) || !ignored.contains($0.name)
+            let isVariedFrameInitSetting =
+                $0.level != nil && ModelVariants.frameInitSettings.contains($0.name)
+            return isVariedFrameInitSetting || !ignored.contains($0.name)
         }
     }
 

@@ -5,15 +5,21 @@ import Files
 import Generators
 
 /// Turns the models and settings of a run into variants, and names every setting that does not take effect.
+///
+/// 1. Each model gets the strongest of the values that the test set, the plan and the command line give for each setting.
+/// 2. Settings and components that no model has are rejected.
+/// 3. `ModelVariants` expands each model into one variant for each combination of varied values.
+/// 4. Controls, which are trivial generators such as a repeated still image, come last, because they copy the models' formats.
+/// 5. Identical variants are rejected, and unused settings get a warning.
 struct VariantPlanner {
     /// A model with the settings that it was given.
     fileprivate struct Model {
         var choice: ChosenGenerator
         var factory: any ModelFactory
         /// Everything that was given for it, the weakest first.
-        var offered: [GivenSetting]
+        var givenSettings: [GivenSetting]
         /// The strongest value of each setting, under the name that it was given with.
-        var winners: [GivenSetting]
+        var strongestSettings: [GivenSetting]
         var planned = ModelVariants.Planned()
 
         var isControl: Bool { choice.bundled?.descriptor.isControl == true }
@@ -31,14 +37,14 @@ struct VariantPlanner {
 
         /// Decides between a setting and its aliases. The stronger source wins, and in one source the model's own name does.
         mutating func resolveAliases() {
-            winners = offered.grouped(by: key).compactMap { alike in
-                let strongest = alike.filter { $0.origin == alike.last?.origin }
+            strongestSettings = givenSettings.grouped(by: key).compactMap { sameSetting in
+                let strongest = sameSetting.filter { $0.origin == sameSetting.last?.origin }
                 return strongest.last { $0.key == key(of: $0) } ?? strongest.last
             }
         }
 
         var settings: [GivenSetting] {
-            winners.compactMap { setting in
+            strongestSettings.compactMap { setting in
                 var ownSetting = setting
                 ownSetting.name = ownName(of: setting) ?? ""
                 return ownSetting.name.isEmpty ? nil : ownSetting
@@ -116,10 +122,11 @@ struct VariantPlanner {
         throws
         -> Model
     {
-        let winners = settings.winners(for: choice)
-        let factory = try factory(for: choice, settings: winners, resolver)
+        let strongestSettings = settings.winners(for: choice)
+        let factory = try factory(for: choice, settings: strongestSettings, resolver)
         var model = Model(
-            choice: choice, factory: factory, offered: settings.all(for: choice), winners: winners)
+            choice: choice, factory: factory, givenSettings: settings.all(for: choice),
+            strongestSettings: strongestSettings)
         model.resolveAliases()
         return model
     }
@@ -210,8 +217,9 @@ struct VariantPlanner {
                 let origin = others.first?.variant.settings?.first { $0.name == name }?.origin
                 return GivenSetting(name, .init(value), origin: origin ?? .standard)
             }
-            sized.winners =
-                (inherited + model.winners.filter { $0.origin == .model || $0.name == ImageFit.option })
+            sized.strongestSettings =
+                (inherited
+                + model.strongestSettings.filter { $0.origin == .model || $0.name == ImageFit.option })
                 .grouped(by: \.key)
                 .compactMap(\.last)
             if formats.count > 1 {
@@ -245,9 +253,10 @@ extension VariantPlanner {
     /// are exempt.
     private func requireKnownSettings(_ models: [Model]) throws {
         let bundled = models.first { $0.choice.bundled != nil && !$0.isControl }
-        let offered = models.flatMap(\.offered) + configuration.settings.filter(\.isForCustomModels)
+        let givenSettings =
+            models.flatMap(\.givenSettings) + configuration.settings.filter(\.isForCustomModels)
         let ofPrograms = configuration.workerOptions.keys.sorted()
-        for setting in offered where !models.contains(where: { $0.takes(setting) }) {
+        for setting in givenSettings where !models.contains(where: { $0.takes(setting) }) {
             if [VariantSetting.weights, VariantSetting.negativePrompt].contains(setting.name) { continue }
             if setting.isForCustomModels { throw unknownProgramOption(setting.name, models) }
             if setting.isFactor || setting.origin != .commandLine {
@@ -273,8 +282,8 @@ extension VariantPlanner {
             let isUsual = GeneratorRegistry.all.contains { $0.settingName(like: setting.name) != nil }
             if !isUsual { throw unknownProgramOption(setting.name, models) }
         }
-        if let odd = ofPrograms.first, models.allSatisfy({ $0.choice.bundled != nil }) {
-            throw unknownProgramOption(odd, models)
+        if let option = ofPrograms.first, models.allSatisfy({ $0.choice.bundled != nil }) {
+            throw unknownProgramOption(option, models)
         }
     }
 
@@ -309,17 +318,18 @@ extension VariantPlanner {
     }
 
     private mutating func nameUnusedSettings(of all: [Model]) {
-        // The manual says that a control takes no sampler options, which is worth a word only if nothing else takes them.
+        // Controls ignore sampler options by design. That gets a warning only if the plan has nothing but controls.
         let models = all.allSatisfy(\.isControl) ? all : all.filter { !$0.isControl }
-        let offers = models.flatMap { model in model.offered.map { (model: model, setting: $0) } }
-        for alike in offers.grouped(by: { [$0.setting.key, Spelling($0.setting.words)] }) {
-            let setting = alike[0].setting
-            let reasons = alike.compactMap { offer in
+        let offers = models.flatMap { model in model.givenSettings.map { (model: model, setting: $0) } }
+        for sameSetting in offers.grouped(by: { [$0.setting.key, Spelling($0.setting.words)] }) {
+            let setting = sameSetting[0].setting
+            let reasons = sameSetting.compactMap { offer in
                 offer.model.reasonToIgnore(offer.setting).map { (title: offer.model.title, reason: $0) }
             }
-            let isUnused = reasons.count == alike.count
+            let isUnused = reasons.count == sameSetting.count
             if isUnused, setting.origin == .commandLine, !setting.isFactor { unusedOptions.append(setting) }
-            // A plan's value is meant as the default of variants that set their own, unless all do.
+            // A plan's common value is a default that single models may override. That gets a warning only if no model uses the
+            // value.
             let isDefault = !isUnused && !setting.isFactor && setting.origin != .commandLine
             for group in reasons.grouped(by: \.reason) {
                 if case .replaced(let origin) = group[0].reason, isDefault || origin == .commandLine {
@@ -351,7 +361,7 @@ private enum IgnoredSetting: Hashable {
 
 extension VariantPlanner.Model {
     fileprivate func takes(_ setting: GivenSetting) -> Bool {
-        offered.contains { $0.key == setting.key } && ownName(of: setting) != nil
+        givenSettings.contains { $0.key == setting.key } && ownName(of: setting) != nil
     }
 
     fileprivate func reasonToIgnore(_ setting: GivenSetting) -> IgnoredSetting? {
@@ -361,7 +371,7 @@ extension VariantPlanner.Model {
             $0.variant.weightsSetting?.checkpoint?.otherParts.isEmpty == false
         }
         if name == VariantSetting.weights, !setting.isFactor, hasLoneUNet { return nil }
-        if let winner = winners.first(where: { key(of: $0) == key(of: setting) }),
+        if let winner = strongestSettings.first(where: { key(of: $0) == key(of: setting) }),
             winner.values != setting.values
         {
             return winner.key != setting.key && winner.origin == setting.origin
