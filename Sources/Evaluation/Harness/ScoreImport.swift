@@ -91,7 +91,7 @@ package struct ScoreImport {
         let request = try resolved.request(RunEnvironment())
         let isKnown = try store.hasFinished(request)
         let run = try store.register(request)
-        if !isKnown { try keep(resolved, as: run, in: store, note) }
+        if !isKnown { try storeScores(resolved, as: run, in: store, note) }
         let files = ResultFiles(of: store, in: home, writesReports: writesReport)
         try files.retire(pending: [nil])
         let written = try files.write(StoredRun(store: store, run: run), to: home)
@@ -152,7 +152,8 @@ package struct ScoreImport {
     }
 
     /// Stores all scores in one transaction, so that an import is never partial.
-    private func keep(_ resolved: ResolvedPlan, as run: Int64, in store: Store, _ note: (Note) -> Void) throws
+    private func storeScores(_ resolved: ResolvedPlan, as run: Int64, in store: Store, _ note: (Note) -> Void)
+        throws
     {
         let videos = try store.videos(run: run)
         let entries = videos.map(resolved.ratings.entries)
@@ -195,9 +196,9 @@ package struct ScoreImport {
             while try reader.next() != nil {}
             return reader
         }
-        let form = reader.properties
+        let properties = reader.properties
         return VideoFile(
-            sha256: hash, path: store.recorded(path), frames: reader.frameCount, width: form.width,
-            height: form.height, framesPerSecond: form.frameRate?.value ?? assumedRate)
+            sha256: hash, path: store.recorded(path), frames: reader.frameCount, width: properties.width,
+            height: properties.height, framesPerSecond: properties.frameRate?.value ?? assumedRate)
     }
 }

@@ -89,10 +89,10 @@ public struct VideoGeneration {
     package var warnings: [String] {
         get throws {
             let abilities = generator.abilities
-            let cut = try abilities.cutPrompts(among: [prompt, negativePrompt])
+            let truncated = try abilities.cutPrompts(among: [prompt, negativePrompt])
             let subjects = [
-                cut.contains(prompt) ? "the prompt" : nil,
-                cut.contains(negativePrompt) ? "the negative prompt" : nil,
+                truncated.contains(prompt) ? "the prompt" : nil,
+                truncated.contains(negativePrompt) ? "the negative prompt" : nil,
             ]
             let framing = image.flatMap {
                 abilities.firstFrame?.warning(forWidth: $0.width, height: $0.height)

@@ -71,7 +71,8 @@ package struct EvaluationContext: Sendable {
         return [storePath] + otherStores + original + spareFolders.map { $0 + "/store.sqlite" }
     }
 
-    /// The databases of the other results folders in `runs/` and of their shards, if the command may take their finished work.
+    /// The databases of the other results folders in `runs/`, called neighbours, and of their shards. A command copies finished
+    /// work from them. The list is empty if the user has chosen the results folder or wants everything recomputed.
     var neighbours: [String] {
         guard folder.isDefault, !recomputes else { return [] }
         let usedFolders = Set(stores.map { $0.parentFolder.realFolder })

@@ -78,9 +78,8 @@ extension EvaluationDriver {
     ) throws {
         let seconds = estimates.reduce(0) { $0 + ($1.generationSeconds ?? 0) + ($1.scoringSeconds ?? 0) }
         let untimed = estimates.filter { $0.scoringSeconds == nil || !$0.untimed.isEmpty }
-        let isLong =
-            seconds >= Self.longSeconds
-            || untimed.reduce(0) { $0 + max($1.missingVideos, $1.missingScores) } >= Self.manyVideos
+        let untimedVideos = untimed.reduce(0) { $0 + max($1.missingVideos, $1.missingScores) }
+        let isLong = seconds >= Self.longSeconds || untimedVideos >= Self.manyVideos
         switch try CheckChoice() {
         case .usual: guard isLong else { return }
         case .never: return
@@ -162,7 +161,8 @@ extension EvaluationDriver {
 
     /// Returns the choice of weights that makes a check load the plan's weights, or nil if no answer is known for them.
     private func weightChoice(for planned: PlannedCheck) -> WeightChoice? {
-        // A damaged file in the cache is labelled custom, but was asked for as the official one.
+        // A damaged download has an unknown hash, so it is labelled custom. It is still checked if the user asked for official
+        // weights.
         let isCustom = planned.weights.contains { $0.provenance == .custom }
         guard planned.isOfOfficialWeights || isCustom else { return nil }
 

@@ -37,8 +37,10 @@ extension EvaluationDriver {
         return experiment
     }
 
-    /// Returns the versions of an unselected test set whose results count as current: that with the metrics of the command
-    /// line, and that with the plan's metrics. So `--metrics` for one test set does not outdate the others.
+    /// Returns the plans that the stored results of an unselected test set may have, and still count as current.
+    ///
+    /// There are two: one with the metrics of `--metrics`, and one with those of the plan file. So `--suite a --metrics fvd`
+    /// does not make the results of test set `b` outdated.
     private func versions(of testSet: Plan.PlannedTestSet, _ observer: any RunObserver) -> [ExperimentRequest
         .Version]
     {

@@ -38,14 +38,17 @@ extension EvaluationDriver {
             outputs.append((home.path + "/videos").realFolder)
         }
 
-        // Scans skip a results folder inside an input. That keeps `runs/` usable if the working directory is the test set.
+        // An output folder must never be an input folder. It may lie inside one, because scans skip results folders. The
+        // exception is a new results folder inside the test set, which is allowed only if the working directory is in there
+        // too.
         let isNew = PathKind(at: context.storePath) == nil
         for input in inputs + [testSet].compactMap(\.self) where PathKind(at: input) == .folder {
             let folder = input.realFolder
-            let mustStayClear = input == testSet && isNew && !".".realFolder.hasPrefix(folder)
-            guard outputs.contains(where: { $0 == folder || mustStayClear && $0.hasPrefix(folder) }) else {
-                continue
+            let forbidsOutputsInside = input == testSet && isNew && !".".realFolder.hasPrefix(folder)
+            let collides = outputs.contains { output in
+                output == folder || (forbidsOutputsInside && output.hasPrefix(folder))
             }
+            guard collides else { continue }
             throw RunnerError.writing(to: home, into: input)
         }
     }

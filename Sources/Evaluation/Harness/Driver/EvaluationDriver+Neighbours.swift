@@ -6,6 +6,7 @@ import Store
 import StoredWork
 
 // A command without `--out` copies finished work from its neighbours, which are the other results folders in `runs/`.
+// Each neighbour is asked for its offers: the videos and scores that it has and that this command still lacks.
 extension EvaluationDriver {
     /// Copies what the neighbours have finished, and says how much came from where.
     ///
@@ -17,7 +18,7 @@ extension EvaluationDriver {
         var missing = try work.map { try MissingWork($0, in: store) }
         let videos = VideoDirectory(inResults: home.path)
         let images = missing.reduce(into: Set<String?>()) { $0.formUnion($1.images) }
-        var lenders: [String] = []
+        var contributors: [String] = []
         var skipped: [String] = []
 
         for path in neighbours where !missing.allSatisfy(\.isEmpty) && !interruption.isRequested {
@@ -36,7 +37,7 @@ extension EvaluationDriver {
                     newVideos.formUnion(offers.filter(\.isNewVideo).map(\.key))
                 }
                 guard let scoresBefore else { continue }
-                lenders.append(path)
+                contributors.append(path)
                 let amount = Self.amount(
                     videos: newVideos.count, scores: try store.progress().scores - scoresBefore)
                 if !amount.isEmpty { observer.note("Took \(amount) from \(path.parentFolder)") }
@@ -51,7 +52,7 @@ extension EvaluationDriver {
         if !skipped.isEmpty, missing.contains(where: \.lacksVideos) {
             observer.report(.routine("not searched for finished videos: \(RunWarnings.listed(skipped))"))
         }
-        return lenders
+        return contributors
     }
 
     /// Adds the videos that the neighbours would contribute to `shared`, so that a dry run does not count them as work.

@@ -5,9 +5,9 @@ import Store
 
 /// Supplies the results from which `PaperExport` makes the tables and figures of a paper.
 extension EvaluationDriver {
-    /// Returns the results of a test set as the plan would give them in a new folder, whatever else this folder has seen.
+    /// Returns the results of a test set without the ids of its run and experiment. A paper's files are then the same as the
+    /// plan would give in a new folder.
     package func plannedResults(of run: ExperimentResults.Run) throws -> ExcerptMaker.TestSet {
-        // A report links its cells to the number of their run.
         var stored = try StoredRun(store: run.store, run: run.id, status: nil)
         stored.testSetCount = run.testSetCount ?? 1
         var joined = try JoinedReport(stored, home: run.home, withPublished: self.plan.withPublished)

@@ -26,10 +26,11 @@ extension EvaluationDriver {
         for (index, request) in requests.enumerated() {
             let resolved = resolvedPlans[index]
             let related = queue[index].assignment.relatedStores
-            let lenders = try takeFeatures(for: resolved, of: request, into: store) + related
-            for path in lenders where compute.device != .cpu {
-                let lender = try Store(path: path, access: .readOnly)
-                queue[index].assignment.borrowedChecks += try resolved.deviceChecks(in: lender)
+            let contributors = try takeFeatures(for: resolved, of: request, into: store) + related
+            // Features from a GPU are copied together with the checks that compared that GPU with the CPU.
+            for path in contributors where compute.device != .cpu {
+                let contributor = try Store(path: path, access: .readOnly)
+                queue[index].assignment.borrowedChecks += try resolved.deviceChecks(in: contributor)
             }
             let estimate = try PlanEstimate(
                 resolved, store: store, others: [], jobs: context.jobs,
@@ -140,16 +141,16 @@ extension EvaluationDriver {
         let extractors = FeatureCache(store, resolved.plan).extractors(
             of: resolved.metrics.map(\.descriptor).frameFeatures)
         var storedFeatures = try store.features(of: contents, by: extractors)
-        var lenders: [String] = []
+        var contributors: [String] = []
         for other in others {
             guard
                 let neighbour = try? Store(neighbourAt: other),
-                let theirs = try? neighbour.features(of: contents, by: extractors),
-                !theirs.isSubset(of: storedFeatures)
+                let neighbourFeatures = try? neighbour.features(of: contents, by: extractors),
+                !neighbourFeatures.isSubset(of: storedFeatures)
             else { continue }
-            lenders.append(other)
+            contributors.append(other)
             do {
-                let wanted = theirs.subtracting(storedFeatures).map(\.content)
+                let wanted = neighbourFeatures.subtracting(storedFeatures).map(\.content)
                 let missing = Set(wanted + wanted.compactMap { findings[$0] }).union(ofImages)
                 try store.copy(.features(of: missing, kernels: Compute.current.kernels), from: other)
                 storedFeatures = try store.features(of: contents, by: extractors)
@@ -158,7 +159,7 @@ extension EvaluationDriver {
                 continue
             }
         }
-        return lenders
+        return contributors
     }
 
     /// Returns the paths of the databases in the siblings of this database's folder. The list is empty if the plan generates
@@ -171,8 +172,8 @@ extension EvaluationDriver {
             try store?.runs().contains(where: { $0.planHash == hash }) != true
         else { return [] }
         let storeFile = URL(fileURLWithPath: context.storePath).standardizedFileURL
-        let around = storeFile.deletingLastPathComponent().deletingLastPathComponent()
-        return Store.paths(in: around.path).filter { $0 != storeFile.path }
+        let commonParent = storeFile.deletingLastPathComponent().deletingLastPathComponent()
+        return Store.paths(in: commonParent.path).filter { $0 != storeFile.path }
     }
 
     /// Reports the video files whose contents have changed since the last run.
@@ -183,7 +184,11 @@ extension EvaluationDriver {
         let contents = Set(resolved.contents)
         let changed = try store.videos(run: last.id).compactMap(\.file).filter { file in
             let path = store.absolute(file.path)
-            return !contents.contains(file.sha256) && (try? FileHash.of(path)).map(contents.contains) == true
+            // The file's stored contents are no longer in the plan, but its present contents are.
+            guard !contents.contains(file.sha256), let presentHash = try? FileHash.of(path) else {
+                return false
+            }
+            return contents.contains(presentHash)
         }
         guard !changed.isEmpty else { return }
         let names = changed.prefix(3).map { ($0.path as NSString).lastPathComponent }.joined(separator: ", ")

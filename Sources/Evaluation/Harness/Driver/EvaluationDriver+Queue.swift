@@ -63,14 +63,14 @@ extension EvaluationDriver {
         -> AssignedRun
     {
         var assignment = entry.assignment
-        let wider = try planWithEarlierVariants(for: entry, request, in: store)
-        if let variants = wider?.plan.variants {
+        let extendedPlan = try planWithEarlierVariants(for: entry, request, in: store)
+        if let variants = extendedPlan?.plan.variants {
             let selectedIDs = Set(entry.selected.plan.variants.map(\.id))
             assignment.selectedVariants = Set(
                 variants.indices.filter { selectedIDs.contains(variants[$0].id) })
         }
 
-        let resolved = wider ?? entry.selected
+        let resolved = extendedPlan ?? entry.selected
         if case .testSet(let experiment, _) = assignment.role {
             let hasAllVariants = resolved.sources.count == entry.whole.sources.count
             assignment.role = .testSet(of: experiment, hasAllVariants: hasAllVariants)
@@ -78,8 +78,10 @@ extension EvaluationDriver {
         return AssignedRun(resolved: resolved, assignment: assignment)
     }
 
-    /// A run of selected variants also gets the other variants that have results, so that reports keep them. This returns nil if
-    /// the selected plan can run as it is.
+    /// Returns a plan that also has the unselected variants with stored results, or nil if the selected plan can run as it is.
+    ///
+    /// For example, after `--row a`, the command `--row b` runs a plan with both variants, so that the report keeps `a`. Only
+    /// the videos of `b` are worked on.
     private func planWithEarlierVariants(for entry: QueuedRun, _ request: RunConfiguration, in store: Store)
         throws
         -> ResolvedPlan?
@@ -92,11 +94,15 @@ extension EvaluationDriver {
         let selectedIDs = Set(selected.variants.map(\.id))
         let wholeRun = try entry.whole.request(RunEnvironment())
         let started = Set(try store.videos(of: wholeRun).filter { $0.status != .planned }.map(\.variantIndex))
-        let kept = variants.indices.filter { started.contains($0) || selectedIDs.contains(variants[$0].id) }
-        guard kept.count < variants.count, try store.run(of: wholeRun) == nil else { return entry.whole }
-        guard kept.count > selectedIDs.count else { return nil }
+        let keptIndices = variants.indices.filter {
+            started.contains($0) || selectedIDs.contains(variants[$0].id)
+        }
+        guard keptIndices.count < variants.count, try store.run(of: wholeRun) == nil else {
+            return entry.whole
+        }
+        guard keptIndices.count > selectedIDs.count else { return nil }
 
-        let names = kept.map { variants[$0] }.filter { $0.kind != .reference }.map(\.id)
+        let names = keptIndices.map { variants[$0] }.filter { $0.kind != .reference }.map(\.id)
         return try self.plan.resolve(request.selecting(variants: names), with: context.resolver(.everything))
     }
 }

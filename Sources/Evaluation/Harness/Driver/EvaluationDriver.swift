@@ -13,8 +13,15 @@ import Tensor
 
 /// Runs a plan and writes its reports. `sweep`, `ablate`, `score`, `merge` and the library all go through this type.
 ///
-/// All test sets are resolved, their weights downloaded and their problems reported before the first video. Then each is generated,
-/// scored and reported in turn, in one store.
+/// A plan has one or more test sets, and the configuration of each is called a request. `perform` does the work in this order:
+///
+/// 1. It resolves all requests and downloads missing weights.
+/// 2. It opens the database (the store), and copies into it what other results folders have already computed.
+/// 3. It reports estimates and foreseeable problems, and checks the networks before a long run.
+/// 4. It gives each test set in turn to a `Runner`, which generates and scores, and then writes that test set's report.
+///
+/// `part` says whether this process does the whole plan, one shard of it, or merges finished shards (`joined`). With several
+/// GPUs, a coordinator process does these steps, and worker processes do the generating and scoring.
 package struct EvaluationDriver: Sendable {
 
     /// The outcomes and reports of one command.
@@ -94,14 +101,14 @@ package struct EvaluationDriver: Sendable {
     package func run<Conclusion>(
         observer: any RunObserver, interruption: Interruption, conclude: (Results) throws -> Conclusion
     ) throws -> Conclusion {
-        let wait = DatabaseWait(for: { context.storePath }) {
+        let databaseWait = DatabaseWait(for: { context.storePath }) {
             observer.note(
                 "waiting: another program is reading or writing \(context.storePath). Close its query or connection; "
                     + "the command then goes on.")
         } isInterrupted: {
             interruption.isRequested
         }
-        defer { withExtendedLifetime(wait) {} }
+        defer { withExtendedLifetime(databaseWait) {} }
 
         var driver = self
         while true {

@@ -34,8 +34,7 @@ package struct RunStatus: Sendable {
     package let report: Report
     package let gallery: Gallery
 
-    /// Number of videos in `newest`.
-    private static let shown = 8
+    private static let newestCount = 8
 
     /// Reads the current state of a run.
     ///
@@ -47,12 +46,12 @@ package struct RunStatus: Sendable {
         store: Store, run: Int64, withPeople: Bool = false,
         address: (_ video: Int64, _ path: String) -> String = { $1 }
     ) throws {
-        let builder = try StoredRun(store: store, run: run, status: nil)
-        let videos = builder.runVideos
-        record = builder.record
-        report = try Report(try builder.content(withPeople: withPeople))
-        let generated = Set(
-            builder.plan.variants.indices.filter { builder.plan.variants[$0].kind == .generated })
+        let stored = try StoredRun(store: store, run: run, status: nil)
+        let videos = stored.runVideos
+        record = stored.record
+        report = try Report(try stored.content(withPeople: withPeople))
+        let generatedVariants = Set(
+            stored.plan.variants.indices.filter { stored.plan.variants[$0].kind == .generated })
         func stage(_ name: String, _ timing: String, _ all: [RunVideo], done: Int) throws -> Stage {
             let times = try store.seconds(ofStage: timing)
             let mean = Summary(all.compactMap { times[$0.id] })?.mean
@@ -61,40 +60,41 @@ package struct RunStatus: Sendable {
                 name: name, done: done, failed: all.count { $0.status == .failed }, total: all.count,
                 secondsLeft: left == 0 ? 0 : mean.map { $0 * Double(left) })
         }
-        let made = videos.filter { generated.contains($0.variantIndex) }
+        let generatedVideos = videos.filter { generatedVariants.contains($0.variantIndex) }
         let scored = videos.filter { video in
-            builder.scores[video.id]?.isEmpty == false
-                || video.file != nil
-                    && builder.plan.metrics.allSatisfy { builder.lack(of: $0, on: video) != nil }
+            if stored.scores[video.id]?.isEmpty == false { return true }
+            // A video that every metric skips counts as scored too.
+            return video.file != nil
+                && stored.plan.metrics.allSatisfy { stored.lack(of: $0, on: video) != nil }
         }
-        stages =
-            (made.isEmpty
-                ? [] : [try stage("Generate", "generate", made, done: made.count { $0.status != .planned })])
-            + (builder.plan.metrics.isEmpty
-                ? []
-                : [
-                    try stage(
-                        "Score", "score", videos,
-                        done: scored.count
-                            + videos.count { $0.status == .failed && builder.scores[$0.id] == nil })
-                ])
+        var stages: [Stage] = []
+        if !generatedVideos.isEmpty {
+            let attempted = generatedVideos.count { $0.status != .planned }
+            stages.append(try stage("Generate", "generate", generatedVideos, done: attempted))
+        }
+        if !stored.plan.metrics.isEmpty {
+            let failedWithoutScores = videos.count { $0.status == .failed && stored.scores[$0.id] == nil }
+            stages.append(try stage("Score", "score", videos, done: scored.count + failedWithoutScores))
+        }
+        self.stages = stages
 
         func path(_ video: RunVideo) -> String { store.absolute(video.file?.path ?? "") }
         // Generated videos are ordered by the dates of their files, and others by the order in which they were scored.
         let candidates =
-            made.isEmpty
-            ? scored.filter { $0.file != nil }.reversed() : Self.newest(made.filter { $0.file != nil }, path)
+            generatedVideos.isEmpty
+            ? scored.filter { $0.file != nil }.reversed()
+            : Self.newest(generatedVideos.filter { $0.file != nil }, path)
         let content = report.content
         let values = Dictionary(grouping: content.scores.filter { $0.value != nil }, by: \.video)
-        newest = candidates.prefix(Self.shown).map { video in
-            let key = builder.key(video)
+        newest = candidates.prefix(Self.newestCount).map { video in
+            let key = stored.key(video)
             let scores = content.metrics.compactMap { metric in
                 values[key]?.first { $0.metric == metric.id }
                     .map { (metric.title, NumberFormat.cell($0.value, of: metric)) }
             }
             return Video(id: video.id, key: key, path: path(video), scores: scores)
         }
-        gallery = builder.gallery { _ in
+        gallery = stored.gallery { _ in
             nil
         } path: { video in
             address(video.id, path(video))

@@ -16,11 +16,15 @@ import Workers
 
 /// Runs the plan of one test set: generates the missing videos, scores each soon after, and computes the distribution metrics.
 ///
-/// Each video is claimed, processed and committed, so several processes can share the work of one plan in one database. A
-/// failed video is recorded and the run goes on. A failure of the database, the disk or the weights ends the run.
+/// Several processes can share one plan and one database. A process claims a video, which reserves it, before it works on it,
+/// and commits the result afterwards. A failed video is recorded and the run goes on. A failure of the database, the disk or
+/// the weights ends the run.
+///
+/// `complete` has the order of the work, and `run` records how it has ended. A finished run never changes: if one of its videos
+/// was deleted and comes out differently when it is generated again, the run is superseded, and a successor run takes over.
 package final class Runner {
     private let recorded: RecordedRun
-    private let share: SharedWork
+    private let sharedWork: SharedWork
     private let intake: VideoIntake
     private let pipeline: GenerationPipeline
     private let scorer: VideoScorer
@@ -68,19 +72,20 @@ package final class Runner {
         }
         cache = environment.cache
         recorded = try RecordedRun(resolved, assignment, part, in: store, environment)
-        share = SharedWork(store, observer, interruption, uptime: environment.uptime)
+        sharedWork = SharedWork(store, observer, interruption, uptime: environment.uptime)
         let logs = URL(fileURLWithPath: videoRoot).deletingLastPathComponent().appendingPathComponent("logs")
         let reader = try FeatureReader(
             FeatureCache(store, resolved.plan, engine: recorded.origin.engine), resolved.features,
             environment,
             framesPerSecond: resolved.plan.testSet.settings.framesPerSecond)
-        intake = try VideoIntake(run: recorded, share: share, videoRoot: videoRoot)
+        intake = try VideoIntake(run: recorded, share: sharedWork, videoRoot: videoRoot)
         scorer = VideoScorer(
-            run: recorded, pipeline: VideoPipeline(reader: reader, share: share, lanes: resolved.lanes(jobs)),
+            run: recorded,
+            pipeline: VideoPipeline(reader: reader, share: sharedWork, lanes: resolved.lanes(jobs)),
             shown: ShownFrames(resolved.samples), logs: logs.path)
         references = ReferenceReader(recorded, scorer.pipeline)
         pipeline = GenerationPipeline(intake, scorer: scorer, decoder: reader.decoder, logs: logs.path)
-        // What was read before the store was open is not read again by the next process.
+        // Saves the file hashes that planning has computed, so that the next process need not read those files again.
         try store.keep(FileDigests.current.takeFresh())
     }
 
@@ -94,17 +99,17 @@ package final class Runner {
     package func run() throws -> RunOutcome {
         let store = recorded.store
         defer { try? store.keep(FileDigests.current.takeFresh()) }
-        let before = delegate == nil ? [] : try videosOfGenerators()
+        let earlier = delegate == nil ? [] : try videosOfGenerators()
         var outcome: RunOutcome
         do {
             var stillNeeded: ResolvedPlan?
             defer { endPrograms(except: stillNeeded) }
-            try DeviceChecker.checking(cache: cache, tell: share.tell, record: record, complete)
+            try DeviceChecker.checking(cache: cache, tell: sharedWork.tell, record: record, complete)
             stillNeeded = nextPlan
-            outcome = try recorded.outcome(after: share.done)
+            outcome = try recorded.outcome(after: sharedWork.done)
             outcome.failedReferences = references.latest.failures().count
         } catch is CancellationError {
-            outcome = try recorded.outcome(after: share.done)
+            outcome = try recorded.outcome(after: sharedWork.done)
             outcome.isInterrupted = true
         } catch {
             // The store itself may be what failed; the first error is the one to report.
@@ -115,9 +120,10 @@ package final class Runner {
         let videos = try videosOfGenerators()
         outcome.videosOfGenerators = videos.count
         outcome.newVideos =
-            delegate == nil ? share.done.generated - share.done.realClips : videos.subtracting(before).count
+            delegate == nil
+            ? sharedWork.done.generated - sharedWork.done.realClips : videos.subtracting(earlier).count
         if !outcome.isInterrupted, try isSuperseded { return try runSuccessor(after: outcome) }
-        for edit in recorded.resolved.editsSincePlanning { share.observer.report(.warning(edit)) }
+        for edit in recorded.resolved.editsSincePlanning { sharedWork.observer.report(.warning(edit)) }
         if !outcome.isInterrupted {
             for program in recorded.resolved.programs { try store.endRun(ofProgram: program.code.key) }
         }
@@ -155,13 +161,13 @@ package final class Runner {
         successor = next
         next.delegate = delegate
         next.nextPlan = nextPlan
-        share.observer.report(
+        sharedWork.observer.report(
             .routine(
                 "deleted videos were generated again with other bytes, so run \(next.recorded.id) has them; "
                     + "run \(recorded.id) keeps its scores"))
 
         var outcome = try next.run()
-        outcome.work.generated += share.done.generated
+        outcome.work.generated += sharedWork.done.generated
         outcome.newVideos? += firstOutcome.newVideos ?? 0
         return outcome
     }
@@ -182,7 +188,7 @@ package final class Runner {
 
         if recorded.assignment.selectedVariants != nil {
             // Missing work of unselected variants is no failure: it is still to be done.
-            let whole = try recorded.outcome(after: share.done, ofAllVariants: true)
+            let whole = try recorded.outcome(after: sharedWork.done, ofAllVariants: true)
             let ofFailedVideos = whole.failedVideos * recorded.resolved.metrics.count
             let attempted = whole.finishedScores + whole.failedScores + whole.skippedScores + ofFailedVideos
             if attempted < whole.scores { return .interrupted }
@@ -221,7 +227,7 @@ package final class Runner {
         }
         if recorded.wasFinished {
             for path in try recorded.changedFiles() {
-                share.observer.report(
+                sharedWork.observer.report(
                     .routine(
                         "\(path) changed after it was scored; the experiment keeps the values of the file as it was"
                     ))
@@ -233,11 +239,12 @@ package final class Runner {
     private func follow(_ delegate: (() throws -> Void) throws -> Void) throws {
         guard try !recorded.wasFinished || !intake.missing().isEmpty else { return }
         let stage: RunStage = recorded.resolved.makesVideos ? .generate : .score
-        let before = try recorded.outcome(after: share.done)
-        share.observer.begin(stage, total: before.videos, done: before.scoredVideos ?? 0)
-        defer { share.observer.end(stage) }
+        let earlier = try recorded.outcome(after: sharedWork.done)
+        sharedWork.observer.begin(stage, total: earlier.videos, done: earlier.scoredVideos ?? 0)
+        defer { sharedWork.observer.end(stage) }
         try delegate {
-            share.observer.advance(stage, done: try recorded.outcome(after: share.done).scoredVideos ?? 0)
+            sharedWork.observer.advance(
+                stage, done: try recorded.outcome(after: sharedWork.done).scoredVideos ?? 0)
         }
     }
 
@@ -246,18 +253,20 @@ package final class Runner {
     private func workUntilDecided(by rule: StoppingRule) throws {
         var progress = StoppingProgress(rule, of: recorded.resolved.plan)
         while progress.advance() {
-            try share.interruption.check()
+            try sharedWork.interruption.check()
             if delegate == nil { try work(on: progress.isNew) }
             let content = try StoredRun(store: recorded.store, run: recorded.id, status: nil).ownContent()
             let messages = try progress.test(
-                recorded, content: content, share.interruption, references: { try self.references.read() })
-            for message in messages where recordsEnd { share.observer.report(message) }
+                recorded, content: content, sharedWork.interruption,
+                references: { try self.references.read() })
+            for message in messages where recordsEnd { sharedWork.observer.report(message) }
         }
         guard recordsEnd else { return }
         try recorded.store.remove(recorded.videos().filter { !progress.includes($0) }, from: recorded.id)
     }
 
-    /// Generates the wanted videos that are missing, and scores all wanted videos.
+    /// Generates the wanted videos that are missing, and scores all wanted videos. If that reveals videos which were generated
+    /// from a misread input, these are discarded and generated once more.
     private func work(on isWanted: (RunVideo) -> Bool) throws {
         _ = try intake.discardMisreadVideos()
         try completeVideos(isWanted)
@@ -273,7 +282,7 @@ package final class Runner {
         let addresses = Set(missing.map(VideoAddress.init))
         let existing = try recorded.videos().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
         if !hasTriedReferences, let warning = try references.warningBeforeGenerating() {
-            share.observer.report(.warning(warning))
+            sharedWork.observer.report(.warning(warning))
         }
         hasTriedReferences = true
         try pipeline.complete(
@@ -285,7 +294,7 @@ package final class Runner {
     private func recalibrateSets() throws {
         guard !recorded.part.isShard else { return }
         let evaluation = try SetEvaluation(
-            recorded, against: references.read(), share.interruption, share.observer)
+            recorded, against: references.read(), sharedWork.interruption, sharedWork.observer)
         guard evaluation.values.count == (try recorded.store.setScores(run: recorded.id).count) else {
             return
         }
@@ -298,12 +307,12 @@ package final class Runner {
             return try recorded.store.save([], run: recorded.id)
         }
         var evaluation = try SetEvaluation(
-            recorded, against: references, isFinal: true, share.interruption, share.observer)
+            recorded, against: references, isFinal: true, sharedWork.interruption, sharedWork.observer)
         if !evaluation.pruned.isEmpty {
             try scorer.scoreMissing(again: evaluation.pruned)
             evaluation = try SetEvaluation(
-                recorded, against: references, after: evaluation, isFinal: true, share.interruption,
-                share.observer)
+                recorded, against: references, after: evaluation, isFinal: true, sharedWork.interruption,
+                sharedWork.observer)
         }
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }

@@ -5,11 +5,12 @@ import Store
 import StoredWork
 import Workers
 
-/// Compares the custom models of shards by the files that they have read.
+/// Prepares the databases of shards for a merge if the plan has custom models, which are the user's scripts.
 ///
-/// The key that identifies a model's code is chosen before the model reads any file, so shards can have different keys for the
-/// same model. Such a shard is merged from a copy of its database that has the plan's keys. The copies last as long as this
-/// object.
+/// Videos are stored under a key that identifies the script's code. Each shard chooses that key before the script has read any
+/// file, so shards can have different keys for the same model. This type compares the files that the script has really read. If
+/// they agree with the plan's, it makes a temporary copy of the shard's database with the plan's keys; otherwise it throws. The
+/// copies last as long as this object.
 package final class ShardPrograms {
     private let plans: [RunPlan]
     private let programs: ExternalPrograms
@@ -21,7 +22,7 @@ package final class ShardPrograms {
     }
 
     /// A variant or metric of the plan, with the shard's record of it.
-    private struct Pair {
+    private struct MatchedProgram {
         var code: ProgramCode
         var record: ProgramRecord
     }
@@ -33,7 +34,7 @@ package final class ShardPrograms {
         var variants: [Variant] = []
         /// The new program records of `variants`, by their former keys.
         var records: [String: ProgramRecord] = [:]
-        var pairs: [Pair] = []
+        var matchedPrograms: [MatchedProgram] = []
     }
 
     /// The path of the database to merge for a shard. Differences in anything but files are left to the merge.
@@ -73,9 +74,9 @@ package final class ShardPrograms {
         for stored in newestFirst.filter({ $0.planHash == hash }) + newestFirst {
             let run = try rekeyed(Run(id: stored.id, plan: stored.decodedPlan()), like: plan, in: store)
             guard try run.plan.hash == hash else { continue }
-            let changes = try run.pairs.flatMap { try $0.code.changes(inShard: $0.record) }
+            let changes = try run.matchedPrograms.flatMap { try $0.code.changes(inShard: $0.record) }
             if changes.isEmpty {
-                for pair in run.pairs { pair.code.addFiles(of: pair.record) }
+                for program in run.matchedPrograms { program.code.addFiles(of: program.record) }
                 return stored.planHash == hash ? nil : run
             }
             changedFiles = changedFiles ?? changes.uniqued()
@@ -98,7 +99,7 @@ package final class ShardPrograms {
             // A shard has no record of a variant that it has made no video of.
             if let record = try store.program(former.key) {
                 guard code.isSameVariant(as: record) else { continue }
-                run.pairs += codes.map { Pair(code: $0, record: record) }
+                run.matchedPrograms += codes.map { MatchedProgram(code: $0, record: record) }
             }
             guard let position = run.plan.variants.firstIndex(where: { $0.id == former.user }),
                 var settings = plan.variants.first(where: { $0.id == former.user })?.generator?.settings

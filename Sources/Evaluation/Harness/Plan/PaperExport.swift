@@ -58,11 +58,11 @@ package struct PaperExport: Sendable {
         from experiment: ExperimentResults, of driver: EvaluationDriver, name: String, options: [String],
         note: @escaping (Note) -> Void
     ) throws -> Bool {
-        let pending = experiment.testSets.filter { $0.status != .current }.map {
+        let notCurrent = experiment.testSets.filter { $0.status != .current }.map {
             "\($0.name) is \($0.status.label)"
         }
-        guard pending.isEmpty else {
-            note(reasonToKeep(pending.joined(separator: ", ")))
+        guard notCurrent.isEmpty else {
+            note(reasonToKeep(notCurrent.joined(separator: ", ")))
             return true
         }
 
@@ -138,7 +138,9 @@ package struct PaperExport: Sendable {
         let origins = ReportFolder(url, origin: origin).origins(
             ofExcerpts: items.map(\.value.options.name) + [page].compactMap(\.self))
         let kept = origins.first { earlier in
-            earlier.options != origin.options && earlier.videos ?? .max >= videos
+            // Files of a sweep without options record no number of videos, and outrank every trial.
+            let hasAtLeastAsManyVideos = (earlier.videos ?? .max) >= videos
+            return earlier.options != origin.options && hasAtLeastAsManyVideos
         }
         guard let kept else { return nil }
 

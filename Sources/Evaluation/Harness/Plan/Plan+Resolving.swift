@@ -34,19 +34,21 @@ extension Plan {
             var label: String
             var form: String
         }
-        let made = resolved.sources.compactMap { source in
+        let generatedForms = resolved.sources.compactMap { source in
             source.cost.map {
                 Form(
                     model: source.variant.model ?? source.variant.id, label: source.variant.id,
                     form: "\($0.width)×\($0.height), \($0.frames) frames")
             }
         }
-        guard let first = made.first else { return }
-        let forms = Set(made.filter { $0.model == first.model }.map(\.form))
-        let models = made.grouped(by: \.model)
+        guard let first = generatedForms.first else { return }
+        let formsOfFirstModel = Set(generatedForms.filter { $0.model == first.model }.map(\.form))
+        let models = generatedForms.grouped(by: \.model)
         let allowed = resolved.plan.hashed.reportSettings?.allowed ?? Allowances()
         let isAllowed = [ConditionDifference.Kind.size, .length].contains(where: allowed.contains)
-        if !isAllowed, let other = models.first(where: { forms.isDisjoint(with: $0.map(\.form)) })?.first {
+        if !isAllowed,
+            let other = models.first(where: { formsOfFirstModel.isDisjoint(with: $0.map(\.form)) })?.first
+        {
             throw refuse(
                 "in the test set “\(testSet.id)”, “\(first.label)” generates videos of \(first.form), "
                     + "“\(other.label)” of \(other.form); add --protocol common, or set the same size and length under “options”"
@@ -57,7 +59,9 @@ extension Plan {
         let rule = try ComparisonProtocol.named(named)
         let rate = resolved.plan.testSet.settings.framesPerSecond
         let form = "\(rule.width)×\(rule.height), \(rule.frames) frames"
-        if let first = rate == rule.framesPerSecond ? made.first(where: { $0.form != form }) : first {
+        // With a wrong frame rate, all models violate the protocol, and the first is named.
+        let violator = rate == rule.framesPerSecond ? generatedForms.first(where: { $0.form != form }) : first
+        if let first = violator {
             throw refuse(
                 "\(rule.id) is \(form), \(rule.framesPerSecond) fps; in the test set “\(testSet.id)”, "
                     + "“\(first.label)” generates videos of \(first.form), \(rate) fps; set that size and "

@@ -146,14 +146,17 @@ extension Plan {
         run.reportFolder = testSet.name
         run.testSetCount = testSets.count(where: \.isSelected)
         // The command that a run records selects only that run's test set.
-        let isPlain = origin == .testSet || run.testSetCount == 1 && testSet.name == testSet.id
-        run.request?.options += part.options(testSet: isPlain ? nil : testSet.name)
+        let needsNoSelection = origin == .testSet || (run.testSetCount == 1 && testSet.name == testSet.id)
+        run.request?.options += part.options(testSet: needsNoSelection ? nil : testSet.name)
         return run
     }
 
-    /// Names the models whose paths have `{suite}`, so that `seine/{suite}` is `seine` in every test set.
+    /// Puts a model's name before each path that contains the placeholder `{suite}`, so that the model has the same name in
+    /// every test set. The name is the last part of the path that no other path has.
+    ///
+    /// For example, `/v/seine/{suite}` and `/v/svd/{suite}` become `seine=/v/seine/{suite}` and `svd=/v/svd/{suite}`.
     private static func named(_ folders: [String]) -> [String] {
-        // The parts of each path that are the same for all its videos and test sets.
+        // The candidates for each name: the parts of the path before any other field or wildcard, without `{suite}`.
         let parts = folders.map { folder -> [String] in
             let fixed = folder.split(separator: "/").prefix { part in
                 !part.replacing(testSetField, with: "").contains(where: "{*?[".contains)

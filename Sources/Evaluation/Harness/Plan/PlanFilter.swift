@@ -10,7 +10,9 @@ public struct PlanFilter: Sendable, Hashable {
     public var metrics: [String]?
 
     public init(suites testSets: [String] = [], systems variants: [String] = [], metrics: [String]? = nil) {
-        (self.testSets, self.variants, self.metrics) = (testSets, variants, metrics)
+        self.testSets = testSets
+        self.variants = variants
+        self.metrics = metrics
     }
 
     package var isWhole: Bool { self == PlanFilter() }
