@@ -12,6 +12,9 @@ import StoredWork
 import Tensor
 
 /// The remaining work of a plan: exact counts and rough times.
+///
+/// It first looks up which videos and scores the database already has. Times for the others come from earlier timings if there
+/// are any, and otherwise from the networks' numbers of operations and a short speed test of this machine.
 public struct PlanEstimate: Sendable, Hashable, Codable {
     public var samples: Int
     public var videos: Int
@@ -87,9 +90,15 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
             try resolved.hasLost(stored[$0], in: store, spareFolders: spareFolders)
         }
         if lost.isEmpty, finishedRun != nil {
-            (missingVideos, missingScores, disk, generationSeconds, scoringSeconds) = (0, 0, 0, 0, 0)
+            missingVideos = 0
+            missingScores = 0
+            disk = 0
+            generationSeconds = 0
+            scoringSeconds = 0
             return
         }
+
+        // Count the missing videos and scores. A video whose file was deleted counts as missing.
         for index in lost { stored[index].status = .planned }
         let finished = stored.filter { $0.status == .finished }
         let reusable = try store.map { try Self.reusable(resolved, $0, besides: finished) } ?? []
@@ -97,16 +106,22 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         // A finished run that has stopped early needs only its own videos again, and has their scores.
         let lacking = known.filter { $0.status != .finished && !$0.isAbsent }
         missingVideos = finishedRun == nil ? videos - known.count { $0.status == .finished } : lacking.count
-        let open = finishedRun != nil ? [:] : try Self.unscored(resolved, known, store, relatedStores, shared)
-        missingScores = open.values.reduce(0, +)
-        let scoring = try ScoringEstimate(resolved, unscored: open, store: store, others: others, jobs: jobs)
-        let unmade: Unmade =
+        let unscoredCounts =
+            finishedRun != nil ? [:] : try Self.unscored(resolved, known, store, relatedStores, shared)
+        missingScores = unscoredCounts.values.reduce(0, +)
+
+        // Estimate memory and disk space.
+        let scoring = try ScoringEstimate(
+            resolved, unscored: unscoredCounts, store: store, others: others, jobs: jobs)
+        let unmade: VideosToMake =
             finishedRun == nil
             ? Self.unmade(plan, known)
             : lacking.grouped(by: \.variantIndex).map { ($0[0].variantIndex, $0.count) }
         memory += Self.memory(resolved, unmade, networks: scoring.networkMemory)
         let features = missingVideos * Self.featureBytes(resolved, frames: scoring.frames)
         disk = Self.videoBytes(resolved, unmade) + features
+
+        // Estimate the times.
         guard triesDevice, Compute.current.hasDevice else { return }
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
@@ -183,8 +198,8 @@ extension PlanEstimate {
             return try video.flatMap { try stored?.find(metric, of: $0) } != nil
         }
         let videos = Dictionary(grouping: known, by: \.sample)
-        let each = resolved.plan.videoCount / max(1, resolved.samples.count)
-        var open: [String: Int] = [:]
+        let videosPerSample = resolved.plan.videoCount / max(1, resolved.samples.count)
+        var unscoredCounts: [String: Int] = [:]
         for sample in resolved.samples {
             let ownVideos = videos[sample.id] ?? []
             for var runVideo in ownVideos {
@@ -194,14 +209,14 @@ extension PlanEstimate {
                 }
                 for metric in missing.metrics(for: sample, runVideo, nil).map(resolved.planned)
                 where try !isStored(metric, runVideo, video) {
-                    open[metric.id, default: 0] += 1
+                    unscoredCounts[metric.id, default: 0] += 1
                 }
             }
-            for metric in missing.metrics(for: sample, nil, nil) where ownVideos.count < each {
-                open[metric.descriptor.id, default: 0] += each - ownVideos.count
+            for metric in missing.metrics(for: sample, nil, nil) where ownVideos.count < videosPerSample {
+                unscoredCounts[metric.descriptor.id, default: 0] += videosPerSample - ownVideos.count
             }
         }
-        return open
+        return unscoredCounts
     }
 
     /// Converts the cost of all stages of one video to the number of matrix-product operations that take the same time.
@@ -219,9 +234,9 @@ extension PlanEstimate {
     }
 
     /// How many videos each variant has yet to make; those that have none to make are left out.
-    private typealias Unmade = [(variantIndex: Int, count: Int)]
+    private typealias VideosToMake = [(variantIndex: Int, count: Int)]
 
-    private static func unmade(_ plan: RunPlan, _ known: [RunVideo]) -> Unmade {
+    private static func unmade(_ plan: RunPlan, _ known: [RunVideo]) -> VideosToMake {
         plan.variants.enumerated().compactMap { index, variant in
             let finished = known.count { $0.variantIndex == index && $0.status == .finished }
             let count = plan.selection.count * max(1, variant.seeds.count) - finished
@@ -250,7 +265,7 @@ extension PlanEstimate {
     }
 
     /// The rows of an ablation or a grid share their weights, which are loaded once.
-    private static func loadingSeconds(_ resolved: ResolvedPlan, _ unmade: Unmade) -> Double {
+    private static func loadingSeconds(_ resolved: ResolvedPlan, _ unmade: VideosToMake) -> Double {
         let bundled = unmade.map(\.variantIndex).filter { resolved.sources[$0].cost != nil }
         let loaded = bundled.uniqued { resolved.plan.variants[$0].generator?.weights }
         let bytes = loaded.reduce(0) { $0 + weightBytes(resolved, variantIndex: $1) }
@@ -273,7 +288,7 @@ extension PlanEstimate {
     private static let programBytes = 100_000_000
 
     /// - Parameter networks: bytes of the metrics' networks.
-    private static func memory(_ resolved: ResolvedPlan, _ unmade: Unmade, networks: Int) -> Int {
+    private static func memory(_ resolved: ResolvedPlan, _ unmade: VideosToMake, networks: Int) -> Int {
         let generator = unmade.map { generatorMemory(resolved, variantIndex: $0.variantIndex) }.max() ?? 0
         // On a CPU, `GenerationPipeline` lets the two take turns.
         return Compute.current.device == .cpu ? max(generator, networks) : generator + networks
@@ -300,7 +315,7 @@ extension PlanEstimate {
     }
 
     /// Compressed videos take about a fifth of a byte per pixel and frame at the default quality.
-    private static func videoBytes(_ resolved: ResolvedPlan, _ unmade: Unmade) -> Int {
+    private static func videoBytes(_ resolved: ResolvedPlan, _ unmade: VideosToMake) -> Int {
         let perPixel =
             switch resolved.encoding {
             case .h264: 0.2

@@ -10,6 +10,9 @@ import StoredWork
 import Tensor
 
 /// Estimates the time of the missing scores, from the networks, the decoding and the distribution metrics.
+///
+/// It counts two workloads: the scored videos and the reference videos. For each, it finds how many videos have to be decoded
+/// and how many have to go through each network, because no database has their features.
 struct ScoringEstimate {
     private let resolved: ResolvedPlan
     private let store: Store?
@@ -27,37 +30,46 @@ struct ScoringEstimate {
     var frames: Int { scored.frames }
 
     /// - Parameters:
-    ///   - open: how many videos lack a value, by metric.
+    ///   - unscoredCounts: how many videos lack a value, by metric.
     ///   - others: stores whose features a new one would take over.
     ///   - jobs: how many videos the user wants scored at once.
-    init(_ resolved: ResolvedPlan, unscored open: [String: Int], store: Store?, others: [Store], jobs: Int?)
+    init(
+        _ resolved: ResolvedPlan, unscored unscoredCounts: [String: Int], store: Store?, others: [Store],
+        jobs: Int?
+    )
         throws
     {
-        (self.resolved, self.store, unscored) = (resolved, store, Double(open.values.max() ?? 0))
+        self.resolved = resolved
+        self.store = store
+        unscored = Double(unscoredCounts.values.max() ?? 0)
         metrics = resolved.applicableMetrics
-        let unfinished = metrics.map(\.descriptor).filter { open[$0.id] != nil }
+        let unfinished = metrics.map(\.descriptor).filter { unscoredCounts[$0.id] != nil }
         inputFeatures = unfinished.flatMap { $0.promptFeatures + $0.imageFeatures }
         let caches = ([store].compactMap(\.self) + others).map { FeatureCache($0, resolved.plan) }
         let settings = resolved.plan.testSet.settings
-        let made = VideoMetadata(
+        let generatedFormat = VideoMetadata(
             width: settings.width, height: settings.height, frames: settings.frames,
             framesPerSecond: settings.framesPerSecond)
         let files = resolved.files.map { Workload.File($0.file, $0.sha256) }
-        scored = try Workload(files, like: made, looks: !resolved.makesVideos, store)
+        scored = try Workload(files, like: generatedFormat, measuresFiles: !resolved.makesVideos, store)
         let all = metrics.map(\.descriptor).frameFeatures
-        let (keys, paired) = (all.filter { !$0.isPaired }, all.filter(\.isPaired))
+        let keys = all.filter { !$0.isPaired }
+        let paired = all.filter(\.isPaired)
         try scored.count(keys, caches)
         scored.lanes = resolved.lanes(jobs)
-        // Videos that are yet to be made have no content to look features up by, and pairs are not looked up.
+        // `count` has looked up the features of existing files. For videos that are yet to be generated, and for paired metrics,
+        // the numbers of missing scores are used instead.
         let videos = Double(resolved.plan.videoCount)
-        let unmade = resolved.makesVideos ? 1 - Double(files.count) / videos : 0
+        let ungeneratedFraction = resolved.makesVideos ? 1 - Double(files.count) / videos : 0
         for key in all.uniqued(by: \.extractor) {
             let readers = Self.readers(of: key.extractor, among: metrics)
-            let share = resolved.share(of: readers)
+            let fraction = resolved.fractionOfSamples(scoredBy: readers)
             let lacking = min(
-                share * videos, Double(readers.compactMap { open[$0.descriptor.id] }.max() ?? 0))
+                fraction * videos, Double(readers.compactMap { unscoredCounts[$0.descriptor.id] }.max() ?? 0))
             scored.videos[key.extractor] =
-                key.isPaired ? lacking : scored.videos[key.extractor, default: 0] * share + lacking * unmade
+                key.isPaired
+                ? lacking
+                : scored.videos[key.extractor, default: 0] * fraction + lacking * ungeneratedFraction
         }
         scored.decoded = max(scored.decoded, scored.videos.values.max() ?? 0)
         let compared = metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.frameFeatures
@@ -69,7 +81,7 @@ struct ScoringEstimate {
             return content.map { Workload.File(video.path, $0, under: video.clip) }
         }
         var real = try Workload(
-            references, like: made, looks: references.allSatisfy { $0.clip == nil }, store)
+            references, like: generatedFormat, measuresFiles: references.allSatisfy { $0.clip == nil }, store)
         try real.count(compared, caches)
         real.lanes = scored.lanes
         // Real clips are read beside their videos, and as far as those go.
@@ -103,7 +115,8 @@ struct ScoringEstimate {
             let keys = all.filter { $0.extractor == network }
             let readers = Self.readers(of: network, among: metrics)
             let measured = means["extract.\(network)"].flatMap { perVideo($0, of: network, keys, in: plans) }
-            var (fewer, further) = (0.0, 0.0)
+            var fewer = 0.0
+            var further = 0.0
             var seconds = try workloads.reduce(0.0) { seconds, workload in
                 let videos = workload.videos[network, default: 0]
                 if workload.form == scored.form, let mean = measured {
@@ -140,9 +153,9 @@ struct ScoringEstimate {
             let known = plan.metrics.filter { $0.unavailable == nil }.compactMap { metric in
                 metrics.first { $0.descriptor.id == metric.id } ?? (try? MetricRegistry.metric(metric.id))
             }
-            let theirs = known.map(\.descriptor).frameFeatures.filter { $0.extractor == network }
-            if theirs.isEmpty { continue }
-            guard Set(theirs) == Set(keys), plan.scoresAlike(resolved.plan),
+            let keysOfPlan = known.map(\.descriptor).frameFeatures.filter { $0.extractor == network }
+            if keysOfPlan.isEmpty { continue }
+            guard Set(keysOfPlan) == Set(keys), plan.scoresAlike(resolved.plan),
                 plan.testSet.hash == resolved.plan.testSet.hash
             else { return nil }
             videos = max(videos, plan.videoCount)
@@ -173,129 +186,19 @@ struct ScoringEstimate {
     private var setOperations: Double {
         let variantCount = Double(resolved.plan.variants.count)
         let videos = Double(resolved.plan.videoCount) / max(1, variantCount)
-        let others = real.map { Double($0.files.count) } ?? videos
-        return metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }.reduce(0) {
-            let (frames, width) = $1.takesImages ? ((frames, real?.frames ?? frames), 2048.0) : ((1, 1), 400)
-            let (ours, theirs) = (
-                min(videos * Double(frames.0), width), min(others * Double(frames.1), width)
-            )
-            return $0 + 100 * variantCount * (2 * ours * theirs * width + 10 * pow(min(ours, theirs), 3))
+        let referenceVideos = real.map { Double($0.files.count) } ?? videos
+        let compared = metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
+        return compared.reduce(0) { total, metric in
+            // FID has a vector of 2,048 numbers for each frame, and FVD one of 400 for each video.
+            let width: Double = metric.takesImages ? 2048 : 400
+            let vectorsPerVideo = metric.takesImages ? frames : 1
+            let vectorsPerReference = metric.takesImages ? real?.frames ?? frames : 1
+            let rank = min(videos * Double(vectorsPerVideo), width)
+            let referenceRank = min(referenceVideos * Double(vectorsPerReference), width)
+            let product = 2 * rank * referenceRank * width
+            let eigenproblem = 10 * pow(min(rank, referenceRank), 3)
+            return total + 100 * variantCount * (product + eigenproblem)
         }
-    }
-}
-
-/// A group of videos that are assumed to have one format, with the amount of work that they need.
-private struct Workload {
-    struct File {
-        let path: String
-        /// SHA-256.
-        let content: String
-        /// Which of its frames are read, and how they are converted; nil for all as they are.
-        let clip: ClipSpec?
-
-        init(_ path: String, _ content: String, under clip: ClipSpec? = nil) {
-            self.path = path
-            self.content = content
-            self.clip = clip
-        }
-    }
-
-    /// The videos that already exist.
-    let files: [File]
-    /// Their mean size and length.
-    private(set) var form: VideoMetadata
-    /// How many go through each network, and how many are decoded.
-    var videos: [String: Double] = [:]
-    var decoded = 0.0
-    /// How many may be decoded at once.
-    var lanes = 1
-
-    var frames: Int { max(1, form.frames ?? 16) }
-
-    /// A few evenly spaced files. They are spread because videos of one size are often adjacent in the list.
-    private var typical: [File] {
-        let count = min(files.count, 8)
-        return (0..<count).map { files[$0 * files.count / count] }
-    }
-
-    /// Finds the mean format of the files, or takes `form`.
-    ///
-    /// - Parameter looks: whether to measure the files. They are opened only if the database knows none of them.
-    init(_ files: [File], like form: VideoMetadata, looks: Bool, _ store: Store?) throws {
-        (self.files, self.form) = (files, form)
-        guard looks else { return }
-        var found = try typical.compactMap { try store?.file(sha256: $0.content).map(VideoMetadata.init) }
-        if found.isEmpty {
-            let decoder = try store.map { try GuardedDecoder($0) }
-            found = typical.compactMap { file in
-                Self.tried(file, decoder) { try MediaDecoder().head(of: file.path).properties }
-            }.map {
-                VideoMetadata(
-                    width: $0.width, height: $0.height, frames: $0.expectedFrames,
-                    framesPerSecond: $0.frameRate?.value ?? form.framesPerSecond)
-            }
-        }
-        guard !found.isEmpty else { return }
-        self.form.width = found.reduce(0) { $0 + $1.width } / found.count
-        self.form.height = found.reduce(0) { $0 + $1.height } / found.count
-        self.form.framesPerSecond = found[0].framesPerSecond
-        let frames = found.compactMap(\.frames)
-        if !frames.isEmpty { self.form.frames = frames.reduce(0, +) / frames.count }
-    }
-
-    /// Returns the result of `body`, or nil for a file that cannot be read. That error is reported when the file is scored.
-    private static func tried<Value>(_ file: File, _ decoder: GuardedDecoder?, _ body: () throws -> Value)
-        -> Value?
-    {
-        guard decoder?.hasKilled(file.content) != true else { return nil }
-        return try? decoder?.decode(file.path, content: file.content, body) ?? body()
-    }
-
-    /// Adds the files whose features no store has.
-    mutating func count(_ keys: [FeatureKey], _ caches: [FeatureCache]) throws {
-        let atOnce = 1024
-        for start in stride(from: 0, to: keys.isEmpty ? 0 : files.count, by: atOnce) {
-            let contents = files[start..<min(start + atOnce, files.count)].map {
-                FeatureReader.content($0.content, under: $0.clip)
-            }
-            var lacking = contents.map { _ in Set(keys) }
-            for cache in caches {
-                let known = try cache.store.files(sha256: contents)
-                let subjects = contents.map {
-                    FeatureCache.Subject.frames($0, known[$0].map(VideoMetadata.init) ?? form)
-                }
-                for (index, keys) in try cache.missing(keys, of: subjects).enumerated() {
-                    lacking[index].formIntersection(keys)
-                }
-            }
-            for keys in lacking where !keys.isEmpty {
-                for network in Set(keys.map(\.extractor)) { videos[network, default: 0] += 1 }
-                decoded += 1
-            }
-        }
-    }
-
-    /// Returns the seconds of decoding. That takes 5 to 100 ns a pixel, depending on codec, CPU and above all bit rate. If the
-    /// time matters, the file of median size is decoded as a trial.
-    ///
-    /// - Parameter computing: seconds of the other work.
-    func decodingSeconds(beside computing: Double, _ store: Store?) throws -> Double {
-        let sorted = typical.map { (file: $0, size: FileStamp(path: $0.path)?.size ?? 0) }
-            .sorted { $0.size < $1.size }
-        let middle = sorted.isEmpty ? nil : sorted[sorted.count / 2]
-        let area = Double(max(1, form.width * form.height * frames))
-        let bytes =
-            middle.flatMap { PathKind(at: $0.file.path) == .file ? Double($0.size) / area : nil } ?? 0.1
-        // Three bytes a pixel are not compressed.
-        let perPixel = 8e-9 + (bytes < 3 ? min(2.5e-7 * bytes, 1e-7) : 0)
-        let (pixels, lanes) = (decoded * area, min(lanes, max(1, Int(decoded.rounded(.up)))))
-        // The frames of one file wait for each other: further threads add little to the second.
-        let rough = perPixel * pixels / Double(max(lanes, min(Compute.current.threads, 2)))
-        guard rough > max(1, computing / 20), let file = middle?.file else { return rough }
-        let each = Self.tried(file, try store.map { try GuardedDecoder($0) }) {
-            try MachineSpeed.secondsPerPixel(decoding: file.path, frames: frames, lanes: lanes)
-        }
-        return each.map { $0 * pixels } ?? rough
     }
 }
 
@@ -309,7 +212,7 @@ extension ResolvedPlan {
     }
 
     /// The part of the samples that one of the metrics is computed on.
-    fileprivate func share(of metrics: [any Metric]) -> Double {
+    fileprivate func fractionOfSamples(scoredBy metrics: [any Metric]) -> Double {
         let infos = metrics.map { planned($0) }
         let computed = samples.count { sample in infos.contains { plan.lack(of: $0, on: sample) == nil } }
         return Double(computed) / Double(max(1, samples.count))

@@ -3,10 +3,11 @@ import Store
 import StoredWork
 import Synchronization
 
-/// Tells when a generator fails so regularly that its other videos are not worth trying.
+/// Stops a generator that fails so regularly that its other videos are not worth trying. A streak is a series of failures
+/// without a success in between.
 ///
-/// One bad sample fails in every seed and variant, so a streak has to cover several samples. Videos that had failed before do
-/// not count; that way a repeated command always gets past bad samples.
+/// One bad sample fails in every seed and variant, so a streak stops a variant only if it covers several samples. Videos that
+/// had failed in an earlier command do not count, so repeating the command always gets past bad samples.
 final class FailureStreaks {
     private struct Streak {
         var videos = 0
@@ -62,10 +63,10 @@ final class FailureStreaks {
             guard video.status != .failed, !state.stopped.contains(video.variantIndex) else { return nil }
             let model = models[video.variantIndex]
             let streak = extend(&state.ofVariants[video.variantIndex, default: Streak()], by: video)
-            let shared = extend(&state.ofModels[model, default: Streak()], by: video)
-            if !shared.hasSucceeded, shared.variantIndices.count > 1, isLong(shared) {
+            let modelStreak = extend(&state.ofModels[model, default: Streak()], by: video)
+            if !modelStreak.hasSucceeded, modelStreak.variantIndices.count > 1, isLong(modelStreak) {
                 state.stopped.formUnion(models.indices.filter { models[$0] == model })
-                return shared.videos
+                return modelStreak.videos
             }
             guard isLong(streak) else { return nil }
             state.stopped.insert(video.variantIndex)

@@ -12,7 +12,11 @@ import Tensor
 ///                                   ├─► encoding and storing (VideoIntake) ─► scoring (the calling thread)
 ///     this process (VideoMaker) ────┘
 ///
-/// The stages run at the same time, except where they need the same device; then they take turns, in `GenerationRounds`.
+/// The stages run at the same time, except where they need the same device. Then they take turns: a round of a few samples is
+/// generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to free its memory.
+///
+/// Several processes may work on one run. Each claims a video in the database before it works on it, and skips the videos that
+/// others hold until it has nothing else to do.
 package final class GenerationPipeline {
     private let intake: VideoIntake
     private let maker: VideoMaker
@@ -28,7 +32,7 @@ package final class GenerationPipeline {
     /// Videos that exist and may lack scores.
     private var unscored: Set<VideoAddress> = []
     /// Videos that other processes hold are left for the end, so that nobody waits while there is other work.
-    private var held: [RunVideo] = []
+    private var claimedByOthers: [RunVideo] = []
     private var sets: PreliminarySets?
 
     private var run: RecordedRun { intake.run }
@@ -50,7 +54,7 @@ package final class GenerationPipeline {
     package func complete(_ missing: [RunVideo], existing: [RunVideo], references: ReferenceReader) throws {
         addresses = Dictionary(grouping: missing, by: \.id).mapValues { $0.map(VideoAddress.init) }
         unscored = Set(existing.map(VideoAddress.init))
-        held = []
+        claimedByOthers = []
         sets = PreliminarySets(run, against: references, share)
         intake.background.attempt {
             try generateAndScore(missing.uniqued(by: \.id))
@@ -64,10 +68,12 @@ package final class GenerationPipeline {
         let feeder = feeder(for: videos)
         let hasBundledModel = videos.contains { resolved.sources[$0.variantIndex].isBundledModel }
         if let feeder, !hasBundledModel, !freesGPUForScoring {
+            // Custom models generate in their own processes, while this one scores.
             _ = feeder.beginTurn(through: videos, endsWorkers: false)
             makeRoom(forBundledModel: false)
             try whileGenerating(feeder.work) { try takeTurns(videos.filter { !isCustom($0) }, feeder: nil) }
         } else if feeder == nil, usesGPU, !resolved.scoringMayNeedGPU {
+            // A built-in model generates on the GPU, while the CPU scores.
             if hasBundledModel { makeRoom(forBundledModel: true) }
             var heldByOthers: [RunVideo] = []
             try whileGenerating { [self] in
@@ -75,11 +81,12 @@ package final class GenerationPipeline {
                     heldByOthers += try maker.make(Array(round.joined()), waits: false)
                 }
             }
-            held += heldByOthers
+            claimedByOthers += heldByOthers
         } else {
+            // Generating and scoring compete for one device.
             try takeTurns(videos, feeder: feeder)
         }
-        held += feeder?.heldByOthers ?? []
+        claimedByOthers += feeder?.heldByOthers ?? []
         try scoreStored()
     }
 
@@ -98,7 +105,7 @@ package final class GenerationPipeline {
 extension ResolvedPlan {
     /// Whether scoring may use the GPU. That is assumed for any custom metric.
     fileprivate var scoringMayNeedGPU: Bool {
-        Compute.current.device != .cpu && hasNetworks || !customMetrics.isEmpty
+        (Compute.current.device != .cpu && hasNetworks) || !customMetrics.isEmpty
     }
 
     /// Whether the processes of custom models have to end before anything is scored.
@@ -116,7 +123,8 @@ extension GenerationPipeline {
     /// depend on the round.
     private func makeRoom(forBundledModel isBundled: Bool) {
         resolved.features.unload()
-        if isBundled ? usesGPU : freesGPUForScoring {
+        let needsGPUOfCustomMetrics = isBundled ? usesGPU : freesGPUForScoring
+        if needsGPUOfCustomMetrics {
             for customMetric in resolved.customMetrics { customMetric.rest() }
         }
         if !isBundled {
@@ -181,7 +189,7 @@ extension GenerationPipeline {
         guard !wanted.isEmpty else { return false }
         unscored = []
         makeRoomForScoring()
-        held += try scorer.scoreMissing(where: { wanted.contains(VideoAddress($0)) }, waits: waits)
+        claimedByOthers += try scorer.scoreMissing(where: { wanted.contains(VideoAddress($0)) }, waits: waits)
         return true
     }
 }
@@ -234,7 +242,7 @@ extension GenerationPipeline {
         if videos.contains(where: { resolved.sources[$0.variantIndex].isBundledModel }) {
             makeRoom(forBundledModel: true)
         }
-        held += try maker.make(videos, waits: waits)
+        claimedByOthers += try maker.make(videos, waits: waits)
     }
 
     /// Has the workers generate at least `videos`. Returns false if they have done so before.
@@ -251,8 +259,8 @@ extension GenerationPipeline {
 
     /// Waits for the videos that other processes hold, and does what these leave undone.
     private func finishHeldVideos() throws {
-        guard !held.isEmpty else { return }
-        let wanted = Set(held.map(VideoAddress.init))
+        guard !claimedByOthers.isEmpty else { return }
+        let wanted = Set(claimedByOthers.map(VideoAddress.init))
         let toGenerate = wanted.intersection(addresses.values.joined())
         let missing = try intake.missing().filter { toGenerate.contains(VideoAddress($0)) }
         try makeInThisProcess(missing.filter { !isCustom($0) }, waits: true)

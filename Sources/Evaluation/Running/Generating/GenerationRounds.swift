@@ -37,11 +37,13 @@ package struct GenerationRounds {
 
     /// The videos of each sample and seed, with the categories in turn. Those that have failed before come last.
     package static func order(of missing: [RunVideo], category: (String) -> String) -> [[RunVideo]] {
-        inTurns(missing.filter { $0.status != .failed }, category: category)
-            + inTurns(missing.filter { $0.status == .failed }, category: category)
+        interleavingCategories(missing.filter { $0.status != .failed }, category: category)
+            + interleavingCategories(missing.filter { $0.status == .failed }, category: category)
     }
 
-    private static func inTurns(_ missing: [RunVideo], category: (String) -> String) -> [[RunVideo]] {
+    private static func interleavingCategories(_ missing: [RunVideo], category: (String) -> String)
+        -> [[RunVideo]]
+    {
         struct Request: Hashable {
             var sample: String
             var seed: Int
@@ -78,7 +80,9 @@ package struct GenerationRounds {
         let secondsPerVideo = seconds / Double(round.joined().count)
         let hasSavedTime = previousSecondsPerVideo.map { secondsPerVideo < 0.9 * $0 } ?? true
         previousSecondsPerVideo = secondsPerVideo
-        if secondsPerVariant >= Self.shortSeconds, secondsPerVariant >= Self.longSeconds || !hasSavedTime {
+        let isLongEnough = secondsPerVariant >= Self.shortSeconds
+        let isVeryLong = secondsPerVariant >= Self.longSeconds
+        if isLongEnough, isVeryLong || !hasSavedTime {
             isGrowing = false
         }
         if isGrowing { size = min(2 * size, Limits.videos) }

@@ -37,7 +37,8 @@ package struct VideoFiles {
         return folder.path(of: key)
     }
 
-    /// Where the video that belongs at `path` is kept between its delivery by a custom model and being stored.
+    /// Returns the hidden folder into which a custom model's process delivers the video that belongs at `path`. The video stays
+    /// there until it is stored, so it survives a kill.
     func deliveryFolder(for path: String) -> String {
         let name = path.dropFirst(videoRoot.count)
         return "\(videoRoot)/\(Self.deliveryPrefix)\(SHA256.hex(of: name.utf8).prefix(32))"
@@ -51,7 +52,8 @@ package struct VideoFiles {
     /// killed run had not recorded yet and that a GPU or script now generates with other bytes.
     private static func freePath(for path: String) -> String {
         let ending = (path as NSString).pathExtension
-        var (target, number) = (path, 1)
+        var target = path
+        var number = 1
         while PathKind(at: target) != nil {
             number += 1
             target = "\(path.withoutEnding)-\(number)" + (ending.isEmpty ? "" : ".\(ending)")
@@ -105,14 +107,14 @@ package struct VideoFiles {
                 try share.interruption.check()
             },
             frame: { frame in
-                let open =
+                let currentWriter =
                     try writer
                     ?? VideoWriter(
                         path: target, width: frame.width, height: frame.height,
                         frameRate: FrameRate(generator.framesPerSecond), encoding: resolved.encoding,
                         comment: comment(runVideo), keepsOther: true)
-                writer = open
-                try open.append(frame)
+                writer = currentWriter
+                try currentWriter.append(frame)
                 frames += 1
             })
         guard let writer else { preconditionFailure("a video has frames") }
@@ -244,52 +246,5 @@ extension GenerationTimes {
     init(of video: GeneratedVideo, waiting: Double) {
         let loading = video.seconds[Self.loadingStage] ?? 0
         self.init(waiting: waiting, loading: loading, generating: max(0, video.duration - loading))
-    }
-}
-
-/// The folder of one variant's videos. Their paths are `videos/<variant>-<hash>/<sample>-<hash of
-/// inputs>-seed<seed>.<extension>`.
-struct VideoFolder {
-    private let path: String
-    private let fileExtension: String
-
-    /// Makes the folder if need be. Throws: `RunnerError.unwritable`.
-    init(_ path: String, fileExtension: String) throws {
-        (self.path, self.fileExtension) = (path, fileExtension)
-        try RunnerError.makeFolder(path)
-    }
-
-    func path(of key: GenerationKey) -> String {
-        let name =
-            "\(path)/\(Self.safe(key.sample))-\(key.inputsDigest.prefix(8))-seed\(UInt64(truncatingIfNeeded: key.seed))"
-        return fileExtension.isEmpty ? name : "\(name).\(fileExtension)"
-    }
-
-    /// The file for what a generator's program prints.
-    static func log(of generator: any VideoGenerator, in logs: String) -> String {
-        "\(logs)/\(safe(generator.abilities.title ?? "")).log"
-    }
-
-    /// A readable folder name for a model: `ConsistI2V-without-FrameInit-T.Cond`. It need not be unique, because the
-    /// generator's hash follows it. Videos in folders with earlier names are found by their recorded paths.
-    static func name(of model: String) -> String {
-        let words = model.replacing("w/o", with: "without")
-            .split { !($0.isASCII && ($0.isLetter || $0.isNumber || "._".contains($0))) }
-            .map { $0.trimmingCharacters(in: ["."]) }.filter { !$0.isEmpty }
-        return words.isEmpty ? safe(model) : String(words.joined(separator: "-").prefix(80))
-    }
-
-    /// A file name for any id: what file systems may not hold is replaced, and a hash keeps such names apart.
-    static func safe(_ id: String) -> String {
-        let kept = String(
-            id.unicodeScalars.prefix(80).map { scalar in
-                let isPlain =
-                    scalar.isASCII
-                    && (scalar.properties.isAlphabetic || ("0"..."9").contains(scalar)
-                        || "._-".unicodeScalars.contains(scalar))
-                return isPlain ? Character(scalar) : "_"
-            })
-        return kept == id && !id.hasPrefix(".")
-            ? id : "\(kept.drop { $0 == "." })-\(SHA256.hex(of: id.utf8).prefix(8))"
     }
 }

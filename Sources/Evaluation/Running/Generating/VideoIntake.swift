@@ -7,6 +7,10 @@ import Synchronization
 import Tensor
 
 /// Takes what generators produce, from any thread: videos are stored in the background, and failures are recorded.
+///
+/// A video is settled once it is stored, has failed or is skipped. The scoring thread collects those with `takeSettled`. A
+/// process claims (reserves) each video in the database before generating it, and storing the video or its failure ends the
+/// claim.
 package final class VideoIntake {
     let run: RecordedRun
     let share: SharedWork
@@ -30,7 +34,10 @@ package final class VideoIntake {
         try run.videos().filter { try !run.isImported($0) && run.store.lacksFile(of: $0) }
     }
 
-    /// Marks as failed the videos whose floats were read in a range that a later video of their model has disproved.
+    /// Marks as failed the videos whose pixel values were read in the wrong range.
+    ///
+    /// A custom model may return floats in 0…1 or in −1…1. A video without negative values is read as 0…1, which turns out to
+    /// be wrong if a later video of that model has some.
     ///
     /// - Returns: whether there were any.
     package func discardMisreadVideos() throws -> Bool {

@@ -47,20 +47,23 @@ final class VideoMaker {
             .generate, videos.filter { addresses.contains(VideoAddress($0)) }, done: done,
             total: videos.count,
             waits: waits,
-            together: { [self] left in
+            together: { [self] remainingVideos in
                 try intake.check()
-                guard let variantIndex = left.first?.variantIndex, !intake.hasStopped(variantIndex) else {
+                guard let variantIndex = remainingVideos.first?.variantIndex, !intake.hasStopped(variantIndex)
+                else {
                     return 1
                 }
                 return min(
-                    try batchSize(of: variantIndex), left.prefix { $0.variantIndex == variantIndex }.count)
+                    try batchSize(of: variantIndex),
+                    remainingVideos.prefix { $0.variantIndex == variantIndex }.count)
             },
             remaining: { [intake] in try intake.needs($0) ? () : nil },
-            attempt: { [self] open in
+            attempt: { [self] claimed in
                 do {
-                    try make(open.map(\.video), with: loaded.generator(of: open[0].video.variantIndex))
+                    try make(claimed.map(\.video), with: loaded.generator(of: claimed[0].video.variantIndex))
                 } catch {
-                    // The claims are about to end, and those videos that exist have to be in the store by then.
+                    // The error releases this process's claims on the videos. Those that were generated must be stored first,
+                    // or another process would generate them again.
                     intake.queue.waitForEarlierJobs()
                     throw error
                 }

@@ -8,8 +8,11 @@ import StoredWork
 import Synchronization
 import Workers
 
-/// Keeps the workers of custom models busy. Each has a thread that sends the next request as soon as an answer has come, and
-/// leaves the video to the `VideoIntake`.
+/// Keeps the workers of custom models busy. A worker is a process that runs the user's script, and its slot is its index.
+///
+/// Each worker has a thread here, which asks the `WorkerSchedule` for videos, claims them in the database so that no other
+/// process generates them, sends the requests, and passes the results to the `VideoIntake`. A turn is a period in which the
+/// workers may generate: the whole run, or one round if they share the GPU with other work.
 final class WorkerFeeder {
     private let intake: VideoIntake
     private let images: InputImages
@@ -19,7 +22,7 @@ final class WorkerFeeder {
     private let pool: WorkerPool
     private let workers: Int
     private let schedule: Mutex<WorkerSchedule<Worker.Model>>
-    private let held = Mutex<[RunVideo]>([])
+    private let claimedByOthers = Mutex<[RunVideo]>([])
 
     private var run: RecordedRun { intake.run }
 
@@ -32,22 +35,22 @@ final class WorkerFeeder {
         var generators: [Int: ExternalGenerator] = [:]
         for video in order.joined() { generators[video.variantIndex] = sources[video.variantIndex].custom }
         // All custom models of a run have the same processes.
-        guard let any = generators.values.first else { return nil }
+        guard let anyGenerator = generators.values.first else { return nil }
         self.intake = intake
         self.images = images
         self.logs = logs
         self.generators = generators
-        pool = any.pool
-        workers = any.processes.count
+        pool = anyGenerator.pool
+        workers = anyGenerator.processes.count
         schedule = Mutex(
             WorkerSchedule(order) { [generators] variantIndex in
-                let generator = generators[variantIndex] ?? any
+                let generator = generators[variantIndex] ?? anyGenerator
                 return (generator.model, generator.batchSize)
             })
     }
 
     /// The videos that other processes had claimed when their turn came.
-    var heldByOthers: [RunVideo] { held.withLock { $0 } }
+    var heldByOthers: [RunVideo] { claimedByOthers.withLock { $0 } }
 
     /// Plans a turn that lasts at least until `videos` are generated. Returns false if earlier turns have done them.
     func beginTurn(through videos: [RunVideo], endsWorkers: Bool) -> Bool {
@@ -98,7 +101,7 @@ final class WorkerFeeder {
         var jobs: [Job] = []
         for var video in videos {
             guard run.store.claim(video: video.id) == .granted else {
-                held.withLock { [video] in $0.append(video) }
+                claimedByOthers.withLock { [video] in $0.append(video) }
                 continue
             }
             claimed.insert(video.id)

@@ -1,11 +1,15 @@
 import Store
 import Workers
 
-/// Decides which videos each worker of the custom models generates next.
+/// Decides which videos each worker process of the custom models generates next. Results do not depend on the schedule.
 ///
-/// All variants advance together, sample by sample, so that an interrupted run can compare them. But variants that need a
-/// restart are different *models* here, and a worker keeps its model until loading it has paid off. Several workers take
-/// different models where there are enough. Results do not depend on the schedule.
+/// Ideally all variants advance together, sample by sample, so that an interrupted run can compare them. But switching to
+/// another checkpoint or script costs loading time. Variants that one loaded process can generate therefore share a queue, and
+/// count as one `Model`. A worker stays with its queue until the loading has paid off, and then moves to the unattended queue
+/// that is furthest behind.
+///
+/// A video's position is the rank of its sample and seed in the common order. A turn is a period in which the workers may
+/// generate; it ends at a given position.
 package struct WorkerSchedule<Model: Hashable> {
     private struct Video {
         /// The position of its sample and seed in the order.
@@ -39,12 +43,12 @@ package struct WorkerSchedule<Model: Hashable> {
     /// The variant that each busy worker was last given.
     private var lastVariants: [Int: Int] = [:]
     /// Workers pause once all videos before this position are handed out.
-    private var end = Int.max
+    private var endOfTurn = Int.max
     private var endsWorkers = false
 
     /// A worker keeps a model until it has generated for this many times its loading time. That keeps loading at 4 % of the
     /// time, and below 5 % with ending the previous process.
-    private static var payOff: Double { 24 }
+    private static var payOffFactor: Double { 24 }
 
     /// - Parameters:
     ///   - order: the videos of each sample and seed.
@@ -89,14 +93,14 @@ package struct WorkerSchedule<Model: Hashable> {
     ///   - endsWorkers: whether the workers are ended afterwards. Then it also lasts until loading has paid off.
     ///   - loaded: what each worker has in memory.
     package mutating func beginTurn(through videos: [RunVideo], endsWorkers: Bool, loaded: [Model?]) {
-        end = videos.compactMap { positions[$0.id] }.max().map { $0 + 1 } ?? 0
+        endOfTurn = videos.compactMap { positions[$0.id] }.max().map { $0 + 1 } ?? 0
         self.endsWorkers = endsWorkers
         for index in queues.indices {
             queues[index].workers = Set(loaded.indices.filter { loaded[$0] == queues[index].model })
         }
     }
 
-    package var isTurnOver: Bool { queues.allSatisfy { $0.position >= end } }
+    package var isTurnOver: Bool { queues.allSatisfy { $0.position >= endOfTurn } }
 
     /// Videos of one variant for a worker; nil if it has nothing more to do in this turn.
     ///
@@ -124,21 +128,26 @@ package struct WorkerSchedule<Model: Hashable> {
     /// The videos that a worker and those with the same model will probably get next.
     func upcoming(for worker: Int) -> [RunVideo] {
         guard let queue = queues.first(where: { $0.workers.contains(worker) }),
-            let last = queue.variants.min(by: { $0.position < $1.position })
+            let nextVariant = queue.variants.min(by: { $0.position < $1.position })
         else { return [] }
-        return last.videos.prefix(queue.workers.count * last.batch + 1).map(\.video)
+        return nextVariant.videos.prefix(queue.workers.count * nextVariant.batch + 1).map(\.video)
     }
 
     private func choose(after current: Int?, _ usage: WorkerPool.Usage) -> Int? {
-        let open = queues.indices.filter { queues[$0].count > 0 }
-        let furthestBehind = open.filter { queues[$0].workers.isEmpty }.min {
+        let unfinished = queues.indices.filter { queues[$0].count > 0 }
+        let furthestBehind = unfinished.filter { queues[$0].workers.isEmpty }.min {
             queues[$0].position < queues[$1].position
         }
         guard let current, queues[current].count > 0 else {
-            return isTurnOver ? nil : furthestBehind ?? queueToJoin(among: open, usage)
+            if isTurnOver { return nil }
+            return furthestBehind ?? queueToJoin(among: unfinished, usage)
         }
         let mayLeave = mayLeave(queues[current], usage)
-        if isTurnOver { return mayLeave || !endsWorkers ? nil : current }
+        if isTurnOver {
+            // A worker that is about to be ended first goes on until its loading has paid off.
+            let continues = endsWorkers && !mayLeave
+            return continues ? current : nil
+        }
         if mayLeave, let furthestBehind, queues[furthestBehind].position < queues[current].position {
             return furthestBehind
         }
@@ -148,13 +157,13 @@ package struct WorkerSchedule<Model: Hashable> {
     /// Whether loading has paid off, and enough videos remain for it to pay off once more.
     private func mayLeave(_ queue: Queue, _ usage: WorkerPool.Usage) -> Bool {
         guard let secondsPerVideo = usage.secondsPerVideo else { return false }
-        let needed = Self.payOff * usage.loading
+        let needed = Self.payOffFactor * usage.loading
         return usage.generating >= needed && queue.videosPerWorker * secondsPerVideo >= needed
     }
 
     /// The model with the most work left, if its workers would not finish before another one has loaded it.
-    private func queueToJoin(among open: [Int], _ ownUsage: WorkerPool.Usage) -> Int? {
-        let worthJoining = open.filter { index in
+    private func queueToJoin(among unfinished: [Int], _ ownUsage: WorkerPool.Usage) -> Int? {
+        let worthJoining = unfinished.filter { index in
             let usage = queues[index].usage ?? ownUsage
             guard let secondsPerVideo = usage.secondsPerVideo else { return true }
             return queues[index].videosPerWorker * secondsPerVideo > usage.loading

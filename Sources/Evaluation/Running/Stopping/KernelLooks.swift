@@ -8,8 +8,11 @@ import Statistics
 import Store
 import StoredWork
 
-/// Computes a variant's kernel distance at each look, which is a planned interim test of a stopping rule. The run and its
-/// stored values both use this type, so the report finds the verdicts that the run stopped on.
+/// Computes the interim values by which `--until-decided` tests a distribution metric such as FVD.
+///
+/// The run takes its samples in a fixed random order, and pauses at planned numbers of samples. Each pause is called a look. At
+/// a look, the kernel distance between the features of a variant's videos so far and those of the reference videos is computed.
+/// The run and its stored values both use this type, so the report finds the verdicts that the run stopped on.
 struct KernelLooks {
     private let rule: StoppingRule
     private let resolved: ResolvedPlan
@@ -26,8 +29,8 @@ struct KernelLooks {
     /// Returns the looks up to the one at which the variant has stopped.
     func all(of variantIndex: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
         let taken = Set(sets.videos.filter { $0.variantIndex == variantIndex }.map(\.sample))
-        let end = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
-        return try rule.kernelSampleCounts.filter { $0 <= end }.compactMap {
+        let reachedCount = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
+        return try rule.kernelSampleCounts.filter { $0 <= reachedCount }.compactMap {
             try look(of: variantIndex, metric, after: $0)
         }
     }
@@ -43,15 +46,17 @@ struct KernelLooks {
         }
         let all = sets.set(of: variantIndex, metric)
         let real = referenceVideos(for: variantIndex, metric)
-        let partners = real.filter(isTaken)
-        var setVideos = all.videos.filter(isTaken)
+        let referencesOfSamples = real.filter(isTaken)
+        var comparedVideos = all.videos.filter(isTaken)
         if resolved.plan.hashed.cuts != nil {
-            let withClip = Set(partners.map(\.sample))
-            setVideos.removeAll { !withClip.contains($0.sample) }
+            let withClip = Set(referencesOfSamples.map(\.sample))
+            comparedVideos.removeAll { !withClip.contains($0.sample) }
         }
-        let videos = all.replacing(videos: setVideos)
-        let isPaired = resolved.plan.hashed.cuts != nil || 2 * partners.count >= count
-        let reference = sets.reference(isPaired ? partners : real)
+        let videos = all.replacing(videos: comparedVideos)
+        // The sets are paired if the references are the samples' own videos, or if at least half of the samples have one. Only
+        // those references are used then.
+        let isPaired = resolved.plan.hashed.cuts != nil || 2 * referencesOfSamples.count >= count
+        let reference = sets.reference(isPaired ? referencesOfSamples : real)
         guard Set(videos.videos.map(\.sample)).count >= Shortfall.fewestSamplesOfSets, !real.isEmpty,
             let distance = try metric.distance(
                 of: videos, on: samples, against: reference, isPaired: isPaired)

@@ -10,9 +10,13 @@ import Tensor
 ///
 /// A test reads only the samples that are planned for it, whatever else the store has. So every process, and every repetition
 /// of the command, stops at the same point.
+///
+/// With `--until-decided`, the samples are taken in a fixed random order, and the variants are compared at planned numbers of
+/// samples. A variant stops once all its comparisons are decided. For a distribution metric, the result of one such test is
+/// called a look.
 package struct StoppingProgress {
     /// A comparison of two variants in one metric that is not decided yet.
-    private struct Question {
+    private struct Comparison {
         var metric: MetricInfo
         /// The indices of the two variants in the plan.
         var variant: Int
@@ -23,13 +27,13 @@ package struct StoppingProgress {
     private let plan: RunPlan
     private let rule: StoppingRule
     private let positions: [String: Int]
-    private var open: [Question]
+    private var undecided: [Comparison]
     private var laterCounts: ArraySlice<Int>
     /// The number of samples of the coming test.
     private var count = 0
     private var previousCount = 0
     /// The number of samples after which each variant has stopped, by its index.
-    private var ends: [Int: Int] = [:]
+    private var finalCounts: [Int: Int] = [:]
 
     package init(_ rule: StoppingRule, of plan: RunPlan) {
         self.plan = plan
@@ -37,19 +41,19 @@ package struct StoppingProgress {
         positions = Dictionary(zip(rule.order, 0...)) { first, _ in first }
         laterCounts = rule.sampleCounts[...]
         let ids = plan.variants.map(\.id)
-        open = plan.metrics.filter { rule.metrics.contains($0.id) }.flatMap { metric in
+        undecided = plan.metrics.filter { rule.metrics.contains($0.id) }.flatMap { metric in
             rule.pairs.compactMap { pair in
                 guard let variant = ids.firstIndex(of: pair.variant),
                     let baseline = ids.firstIndex(of: pair.baseline)
                 else { return nil }
-                return Question(metric: metric, variant: variant, baseline: baseline, pair: pair)
+                return Comparison(metric: metric, variant: variant, baseline: baseline, pair: pair)
             }
         }
     }
 
     /// Moves on to the next test. Returns false if everything is decided or all samples are used.
     package mutating func advance() -> Bool {
-        guard !open.isEmpty, let next = laterCounts.popFirst() else { return false }
+        guard !undecided.isEmpty, let next = laterCounts.popFirst() else { return false }
         previousCount = count
         count = next
         return true
@@ -58,15 +62,16 @@ package struct StoppingProgress {
     /// Whether a video belongs to the run so far. Variants without comparisons, such as the reference videos, go on as long
     /// as any other.
     package func includes(_ video: RunVideo) -> Bool {
-        positions[video.sample].map { $0 < ends[video.variantIndex] ?? count } ?? false
+        guard let position = positions[video.sample] else { return false }
+        return position < (finalCounts[video.variantIndex] ?? count)
     }
 
     /// Whether the coming test is the first that needs a video. One that has failed is not asked for again.
     package func isNew(_ video: RunVideo) -> Bool {
-        includes(video) && positions[video.sample] ?? 0 >= previousCount
+        includes(video) && (positions[video.sample] ?? 0) >= previousCount
     }
 
-    /// Tests the open comparisons. Returns a message for each variant that stops.
+    /// Tests the undecided comparisons. Returns a message for each variant that stops.
     ///
     /// - Parameters:
     ///   - content: what a report of the run would have now.
@@ -81,7 +86,7 @@ package struct StoppingProgress {
         for metric in metrics where rule.kernelSampleCounts.contains(count) {
             let id = metric.descriptor.id
             let variantIndices = Set(
-                open.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
+                undecided.filter { $0.metric.id == id }.flatMap { [$0.variant, $0.baseline] })
             guard !variantIndices.isEmpty else { continue }
             let source = try KernelLooks(rule, run.resolved, run.videoSets(interruption), references())
             for variantIndex in variantIndices.sorted() {
@@ -98,22 +103,25 @@ package struct StoppingProgress {
             }
         }
         let counts = Dictionary(
-            uniqueKeysWithValues: plan.variants.indices.map { (plan.variants[$0].id, ends[$0] ?? count) })
+            uniqueKeysWithValues: plan.variants.indices.map {
+                (plan.variants[$0].id, finalCounts[$0] ?? count)
+            })
         let test = StoppingTest(content) { [positions] variant, sample in
-            positions[sample] ?? .max < counts[variant] ?? 0
+            (positions[sample] ?? .max) < (counts[variant] ?? 0)
         }
-        let before = waiting
-        open.removeAll { question in
-            let id = question.metric.id
-            guard question.metric.standsFor != nil else { return test.isDecided(question.pair, in: id) }
+        let undecidedBefore = undecidedVariants
+        undecided.removeAll { comparison in
+            let id = comparison.metric.id
+            guard comparison.metric.standsFor != nil else { return test.isDecided(comparison.pair, in: id) }
             // Earlier looks have not decided, so this one alone can.
-            guard let look = looks[id]?[question.variant], let other = looks[id]?[question.baseline] else {
+            guard let look = looks[id]?[comparison.variant], let other = looks[id]?[comparison.baseline]
+            else {
                 return false
             }
-            return test.isDecided(question.pair, in: id, by: look, against: other)
+            return test.isDecided(comparison.pair, in: id, by: look, against: other)
         }
-        let stopped = before.subtracting(waiting).sorted()
-        for variantIndex in stopped { ends[variantIndex] = count }
+        let stopped = undecidedBefore.subtracting(undecidedVariants).sorted()
+        for variantIndex in stopped { finalCounts[variantIndex] = count }
         return messages
             + stopped.map {
                 Note(
@@ -122,6 +130,5 @@ package struct StoppingProgress {
             }
     }
 
-    /// The variants with an open comparison.
-    private var waiting: Set<Int> { Set(open.flatMap { [$0.variant, $0.baseline] }) }
+    private var undecidedVariants: Set<Int> { Set(undecided.flatMap { [$0.variant, $0.baseline] }) }
 }

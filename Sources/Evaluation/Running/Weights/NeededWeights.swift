@@ -9,6 +9,10 @@ import Planning
 import StoredWork
 
 /// The published weights that runs need and that are not on this machine.
+///
+/// `--weights` may list several sources, such as `official,small`. A later source is a fallback: it supplies a network as long
+/// as the official file is missing. A generator's file without a fallback is required, and the command fails without it. A
+/// metric's missing file only costs that metric.
 package struct NeededWeights: Sendable {
     /// A missing file, and what it is needed for.
     private struct Need: Sendable {
@@ -99,12 +103,12 @@ package struct NeededWeights: Sendable {
         self.locator = locator
         namesGeneratorWeights = parts.contains(where: \.namesGeneratorWeights)
         isAblation = parts.contains(where: \.isAblation)
-        needs = parts.flatMap(\.needs).grouped(by: \.file.id).map { alike in
+        needs = parts.flatMap(\.needs).grouped(by: \.file.id).map { group in
             Need(
-                file: alike[0].file, metrics: alike.flatMap(\.metrics).uniqued(),
-                isRequired: alike.contains(where: \.isRequired),
-                hasFallback: alike.contains(where: \.hasFallback),
-                isUsefulAlone: alike.contains(where: \.isUsefulAlone))
+                file: group[0].file, metrics: group.flatMap(\.metrics).uniqued(),
+                isRequired: group.contains(where: \.isRequired),
+                hasFallback: group.contains(where: \.hasFallback),
+                isUsefulAlone: group.contains(where: \.isUsefulAlone))
         }
     }
 
@@ -128,8 +132,8 @@ package struct NeededWeights: Sendable {
         // In a list of weights a later source stands in for a missing file, so the metric is not unavailable.
         let hasFallback = WeightChoice(plan.weights).sources.count > 1
         let lacking = plan.metrics.filter { metric in
-            metric.unavailable != nil
-                || hasFallback && resolved.samples.contains { plan.lack(of: metric, on: $0) == nil }
+            if metric.unavailable != nil { return true }
+            return hasFallback && resolved.samples.contains { plan.lack(of: metric, on: $0) == nil }
         }.map(\.id)
         var part = self
         part.needs = needs.compactMap { need in
@@ -167,7 +171,8 @@ package struct NeededWeights: Sendable {
 
     private mutating func add(_ needed: NeededModel) {
         let sourcesToday = (try? locator.sources(of: needed.networks, in: needed.weights)) ?? []
-        // No download completes a model that lacks an unpublished network, and the demo's fits no official one.
+        // Downloading is useless if the model has a network without a published file, and no source supplies that network
+        // except the demo's, which does not fit the official ones.
         let cannotRun = zip(needed.networks, sourcesToday).contains { network, source in
             (try? OfficialFile.file(for: network)) == nil && (source == .official || source == .demo)
         }
@@ -178,7 +183,7 @@ package struct NeededWeights: Sendable {
         for network in needed.networks {
             guard let file = try? OfficialFile.file(for: network) else { continue }
             let model = OfficialFile.all.filter {
-                $0 == file || $0.collection != nil && $0.collection == file.collection
+                $0 == file || ($0.collection != nil && $0.collection == file.collection)
             }
             for part in model {
                 guard let index = add(part, for: nil, weights: needed.weights) else { continue }
@@ -230,8 +235,8 @@ package struct NeededWeights: Sendable {
 
     /// A line for each licence, with the weights that it covers: `clip_vit_b32, viclip: MIT`.
     package var licences: [String] {
-        files.grouped(by: \.licence).sorted { $0[0].licence < $1[0].licence }.map { alike in
-            "\(alike.map(\.fetchName).uniqued().joined(separator: ", ")): \(alike[0].licence)"
+        files.grouped(by: \.licence).sorted { $0[0].licence < $1[0].licence }.map { group in
+            "\(group.map(\.fetchName).uniqued().joined(separator: ", ")): \(group[0].licence)"
         }
     }
 
@@ -342,10 +347,8 @@ package struct NeededWeights: Sendable {
 
     /// Says what is downloaded, and under which licences, before the first byte arrives.
     private func announce(to observer: any RunObserver) {
-        let purpose =
-            metrics.isEmpty
-            ? "the model"
-            : metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
+        let metricNames = metrics.count > 3 ? "\(metrics.count) metrics" : metrics.joined(separator: ", ")
+        let purpose = metrics.isEmpty ? "the model" : metricNames
         let subject = files == [.vbenchPrompts] ? "VBench's list of prompts" : "weights for \(purpose)"
         observer.note("downloading \(subject): \(summary) (--offline skips this)")
         for line in licences { observer.note("  licence of \(line)") }

@@ -29,15 +29,18 @@ package enum CheckChoice: String {
     }
 }
 
-/// Compares each network's first results on a device with those of the CPU, and the single operations that the networks
-/// use. On the CPU, it compares generators in int16 with fp32. The cache remembers what has passed.
+/// Guards against a GPU or driver that computes wrong numbers.
+///
+/// The first result of each network's graph (its recorded operations) on the device is compared with the CPU's, and so are the
+/// single operations that it uses. A slight difference gives a warning, and a gross one ends the run. On the CPU, generators in
+/// int16 are compared with fp32 instead. The cache remembers what has passed.
 package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     /// Calls a closure with the observer, which takes calls from one thread at a time.
     package typealias Tell = ((any RunObserver) -> Void) -> Void
 
     private struct State {
-        var settled: Set<ComparedGraph> = []
-        /// Forward passes of the graphs that are not settled.
+        var verified: Set<ComparedGraph> = []
+        /// Forward passes of the graphs that are not verified yet.
         var calls: [ComparedGraph: Int] = [:]
         var warned: Set<String> = []
         /// The cases of single operations that have not passed, for each precision that was checked.
@@ -92,25 +95,26 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
     package func check(_ graph: ComparedGraph, compare: () throws -> CPUComparison.Result) throws {
         try state.withLock { state in
             if let failure = state.failure { throw failure }
-            guard !state.settled.contains(graph) else { return }
-            // After an input that proves nothing, such as a black frame, further ones are tried ever more rarely.
+            guard !state.verified.contains(graph) else { return }
+            // A comparison may prove nothing, as on a black frame. It is then repeated in the calls 2, 4, 8 and so on.
             state.calls[graph, default: 0] += 1
-            guard state.calls[graph]?.nonzeroBitCount == 1 else { return }
+            let isPowerOfTwo = state.calls[graph]?.nonzeroBitCount == 1
+            guard isPowerOfTwo else { return }
 
             var comparison = DeviceComparison(
                 network: graph.network.name, weights: graph.network.weights, device: device.kind,
                 arithmetic: graph.arithmetic, difference: isSkipped ? nil : remembered(graph))
-            var isSettled = true
+            var isVerified = true
             if !isSkipped, comparison.difference == nil {
                 let result = try measure(graph, compare)
                 comparison.difference = result.difference
-                guard !comparison.isGross, result.difference <= result.limit ?? .infinity else {
+                guard !comparison.isGross, result.difference <= (result.limit ?? .infinity) else {
                     let failure = WrongDevice(device: device.name, comparison: comparison)
                     state.failure = failure
                     throw failure
                 }
-                isSettled = result.isConclusive
-                if isSettled { remember(result.difference, of: graph) }
+                isVerified = result.isConclusive
+                if isVerified { remember(result.difference, of: graph) }
             }
             if !isSkipped, device != .cpu {
                 state.failure = checkOperations(of: graph, &state)
@@ -125,7 +129,7 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
                     ))
             }
             try record(comparison)
-            if isSettled { state.settled.insert(graph) }
+            if isVerified { state.verified.insert(graph) }
         }
     }
 
@@ -198,8 +202,8 @@ extension DeviceChecker {
         let arithmetic = graph.arithmetic
         let failed = state.failedCases[arithmetic] ?? failedCases(in: arithmetic)
         state.failedCases[arithmetic] = failed
-        // Any part of a case may be the one at fault, such as the activation after a product. So it counts against a graph that
-        // has all of them.
+        // A test case may combine several operations, such as a product and an activation, and any of them may be at fault. A
+        // failed case counts against a graph only if the graph has all of them.
         let used = failed.filter { $0.computations.isSubset(of: graph.computations) }
         if let wrong = used.map({ comparison(of: $0, in: arithmetic) }).first(where: \.exceedsRounding) {
             return WrongDevice(device: device.name, comparison: wrong)

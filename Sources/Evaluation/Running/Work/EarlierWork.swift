@@ -27,16 +27,17 @@ package struct EarlierWork {
     ) throws -> Int {
         let other = try Store(path: path, access: .readOnly)
         defer { try? other.close() }
-        let own = try finished(in: store)
-        // Two GPUs may have given one video different bytes. The scores here belong to the version that is here.
+        let localVideos = try finished(in: store)
+        // Two GPUs may have generated the same video with different bytes. If this database has its own version, the other one
+        // and its scores are ignored.
         let found = try finished(in: other).filter { address, video in
-            own[address].map { $0.row.file.sha256 == video.row.file.sha256 } ?? true
+            localVideos[address].map { $0.row.file.sha256 == video.row.file.sha256 } ?? true
         }
-        let fresh = found.filter { own[$0.key] == nil }.values
+        let newVideos = found.filter { localVideos[$0.key] == nil }.values
         if !found.isEmpty {
             // The files are copied first, because a database must not name videos that are not there.
             let source = VideoDirectory(inResults: path.parentFolder)
-            let files = source.files(of: fresh.map(\.row.file.path).sorted())
+            let files = source.files(of: newVideos.map(\.row.file.path).sorted())
             let renamed = try source.placeFiles(files, in: videos, linking: true)
             try store.copy(.videos(found.values.map(\.row)), from: path)
             try store.record(renamed)
@@ -45,7 +46,7 @@ package struct EarlierWork {
         if !contents.isEmpty {
             try store.copy(.features(of: contents, kernels: Compute.current.kernels), from: path)
         }
-        return fresh.count
+        return newVideos.count
     }
 
     struct Video {

@@ -9,6 +9,10 @@ import StoredWork
 import Tensor
 
 /// Decodes a video once and computes the features of its frames that the database lacks.
+///
+/// A feature is what a network or a pixel measure computes from the frames, such as DINO vectors. One decoding of a video is
+/// called a pass. It feeds all networks, notes properties such as bars (plain borders) and events, and keeps the few frames
+/// that reports show.
 package struct FeatureReader {
     let cache: FeatureCache
     let networks: FeatureExtractors
@@ -21,7 +25,9 @@ package struct FeatureReader {
         _ cache: FeatureCache, _ networks: FeatureExtractors, _ environment: RunEnvironment,
         framesPerSecond: Double
     ) throws {
-        (self.cache, self.networks, self.environment) = (cache, networks, environment)
+        self.cache = cache
+        self.networks = networks
+        self.environment = environment
         self.framesPerSecond = framesPerSecond
         decoder = try GuardedDecoder(cache.store, code: environment.codeVersion)
     }
@@ -81,10 +87,9 @@ package struct FeatureReader {
     ) throws -> Pass {
         let content = view.content(Self.content(hash, under: clip))
         var view = try StoredFindings(store: cache.store).completed(view, sha256: hash)
-        if let known, case let pass = Pass(content: content, pair: real?.pair, view: view, file: known),
-            try cache.missing(keys, of: [pass.subject])[0].isEmpty
-        {
-            return pass
+        if let known {
+            let withoutDecoding = Pass(content: content, pair: real?.pair, view: view, file: known)
+            if try cache.missing(keys, of: [withoutDecoding.subject])[0].isEmpty { return withoutDecoding }
         }
         return try decoder.decode(path, content: hash, pair: real?.pair) {
             if view.removesBars, view.foundPicture == nil { view.foundPicture = try picture(of: path) }
@@ -217,9 +222,9 @@ package struct FeatureReader {
         result.findings.croppedTo = view.foundPicture
         result.findings.rateFactor = source.properties.rateFactor
         if metadata.areImages != true { result.inspector = inspector }
-        (result.decodeSeconds, result.traits, result.made) = (
-            seconds, source.properties.traits, accumulator.finish { try real?.check(frames: frames) }
-        )
+        result.decodeSeconds = seconds
+        result.traits = source.properties.traits
+        result.made = accumulator.finish { try real?.check(frames: frames) }
         for (key, tensor) in result.made.features where !tensor.isFinite {
             result.made.found[key] = .failure(MetricError.notFinite(sample: path, key: key))
         }
@@ -241,7 +246,8 @@ private final class FramesAhead: @unchecked Sendable {
     }
 
     private func begin() {
-        let (digests, compute) = (FileDigests.current, Compute.current)
+        let digests = FileDigests.current
+        let compute = Compute.current
         queue.async {
             FileDigests.$current.withValue(digests) {
                 Compute.$current.withValue(compute) { self.frames = Result(catching: self.read) }

@@ -5,6 +5,9 @@ import Planning
 import StoredWork
 
 /// Joins each frame of a video with its partner in the reference clip.
+///
+/// Metrics such as PSNR and LPIPS need both frames at once. With a stride of 3, for example, frame 2 of the video is joined
+/// with frame 6 of the real video, which is first resized to the video's size.
 final class FramePairer {
     /// Identifies the video together with the clip; nil for a clip that cannot be read.
     let pair: String?
@@ -14,7 +17,7 @@ final class FramePairer {
     /// The reader of the clip, which is opened when the first frame is needed.
     private var reader: ClipReader?
     private var framesSeen = 0
-    private var pairs = 0
+    private var pairedFrames = 0
     /// Set if the frames arrive reduced. The real ones are then fitted to the video's first frame as it was, and reduced alike.
     private var reduced: (reduction: FrameReduction, firstFrame: RGBImage)?
 
@@ -28,7 +31,8 @@ final class FramePairer {
         do {
             let spec = try pairs.clip(of: video)
             let pair = try pairs.content(of: video, hash: content, clip: spec)
-            // The video is then read alone, which tells whether the fault was its own.
+            // This throws if decoding the two together has crashed an earlier process. The video is then read without its clip,
+            // which shows whether the video itself was at fault.
             try decoder.check(pairs.file(at: video.key) ?? video.sample.id, content: pair)
             self.spec = spec
             self.pair = pair
@@ -56,20 +60,20 @@ final class FramePairer {
         guard let found = try reader?.frame(spec.inputFrame + number) else { return nil }
         var real = try fitted(found, to: reduced?.firstFrame ?? frame)
         if let reduced { real = real.reduced(by: reduced.reduction) }
-        pairs += 1
+        pairedFrames += 1
         return PairedFrame.joined(frame, real)
     }
 
     /// Throws `MetricError.unlikeClips` if the clip has ended too early for a video of this length, or no frames were paired.
     func check(frames inFile: Int) throws {
         let frames = reduced?.reduction.spannedFrames ?? inFile
-        if let reader, reader.hasEnded, !matchesLength || pairs == 0 {
+        if let reader, reader.hasEnded, !matchesLength || pairedFrames == 0 {
             throw MetricError.unlikeClips(
                 expected: "a real clip of at least \(pairing.neededFrames(forVideoOf: frames)) frames",
                 found: "\(max(0, reader.framesRead - spec.inputFrame))",
                 advice: "--match-length compares the frames that both have")
         }
-        guard pairs == 0 else { return }
+        guard pairedFrames == 0 else { return }
         throw MetricError.unlikeClips(
             expected: "a video of more than \(pairing.skippedFrames - 1) frames", found: "\(frames)",
             advice: "check --reference-offset")

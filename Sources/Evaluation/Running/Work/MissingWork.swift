@@ -8,6 +8,9 @@ import Tensor
 import Workers
 
 /// The videos and scores of a plan that its own database lacks, and that a neighbouring results folder may have.
+///
+/// A neighbour is another results folder in `runs/`. For each one, the caller asks for its `offers`, copies them, and then
+/// calls `settle`, so that the next neighbour is asked only for the rest.
 package struct MissingWork {
     /// A video whose file or scores are missing.
     private struct Need {
@@ -52,14 +55,15 @@ package struct MissingWork {
             let intact = try store.map {
                 try StoredVideos($0, resolved, variantIndex: videos[0].variantIndex)
             }
-            let settled = try store?.settledMetrics(videos: recorded.values.joined().map(\.video)) ?? [:]
+            let storedMetrics =
+                try store?.settledMetrics(videos: recorded.values.joined().map(\.video)) ?? [:]
             for video in videos {
                 let sample = inputs.sampleRecord(video.sample)
                 let key = GenerationKey(
                     generator: generator, sample: sample, seed: video.seed, encoding: plan.encoding)
                 let present = intact?.video(of: sample, seed: video.seed)
                 let stored = present ?? recorded[key]?.first
-                let missingScores = columns.subtracting(stored.flatMap { settled[$0.video] } ?? [])
+                let missingScores = columns.subtracting(stored.flatMap { storedMetrics[$0.video] } ?? [])
                 guard present == nil || !missingScores.isEmpty else { continue }
                 needs[key] = Need(
                     video: video, stored: stored?.file, lacksFile: present == nil,
@@ -89,24 +93,26 @@ package struct MissingWork {
             generatedBy: generators, fromImages: images.compactMap(\.self)
         ).filter {
             key, video in
-            // Two GPUs may have given one video different bytes. The scores here belong to the version that is here.
             guard let need = needs[key] else { return false }
+            // Two GPUs may have generated the same video with different bytes. Scores of the other version are of no use here.
             let isSameVersion = need.stored.map { $0.sha256 == video.file.sha256 } ?? true
             return isSameVersion && video.file.path.hasPrefix(VideoDirectory.prefix)
         }
         guard !candidates.isEmpty else { return [] }
 
-        let foreign = try programsWithOtherFiles(in: neighbour)
+        let mismatchedPrograms = try programsWithOtherFiles(in: neighbour)
         candidates = candidates.filter { key, _ in
-            needs[key].map { !foreign.contains(resolved.plan.variants[$0.video.variantIndex].id) } ?? false
+            needs[key].map { !mismatchedPrograms.contains(resolved.plan.variants[$0.video.variantIndex].id) }
+                ?? false
         }
-        let foreignScores = resolved.plan.metrics.filter { foreign.contains($0.id) }.map(\.column)
-        let settled = try neighbour.settledMetrics(videos: candidates.values.map(\.video))
+        let mismatchedScores = resolved.plan.metrics.filter { mismatchedPrograms.contains($0.id) }.map(
+            \.column)
+        let storedMetrics = try neighbour.settledMetrics(videos: candidates.values.map(\.video))
 
         let offers = candidates.compactMap { key, video -> Offer? in
             guard let need = needs[key] else { return nil }
-            let scores = need.missingScores.intersection(settled[video.video] ?? []).subtracting(
-                foreignScores)
+            let scores = need.missingScores.intersection(storedMetrics[video.video] ?? []).subtracting(
+                mismatchedScores)
             guard need.lacksFile || !scores.isEmpty,
                 (try? FileHash.of(neighbour.absolute(video.file.path))) == video.file.sha256
             else { return nil }
@@ -117,9 +123,11 @@ package struct MissingWork {
         return offers.sorted { $0.video.row.video < $1.video.row.video }
     }
 
-    /// The ids of the custom models and metrics whose results there were made with other files than they read now.
+    /// Returns the ids of the custom models and metrics whose results in the neighbour were made with other files than they
+    /// read now.
     ///
-    /// A key names only the script. Its helpers and checkpoints are in the record of each database.
+    /// Equal keys show only that the script is the same. Its helper files and checkpoints are listed in each database's record
+    /// of it.
     private func programsWithOtherFiles(in neighbour: Store) throws -> Set<String> {
         guard !resolved.programs.isEmpty else { return [] }
         let records = try neighbour.programs()

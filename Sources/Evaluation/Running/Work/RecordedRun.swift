@@ -48,7 +48,8 @@ package final class RecordedRun {
 
         try store.saveCode(of: resolved)
         var id = try registerWithVideos()
-        // A deleted video may have been found again, with other bytes.
+        // A finished run never changes. If one of its videos was deleted and now exists with other bytes, the run is
+        // superseded, and registering again starts a new one.
         if try store.run(id).state == .finished, try store.isSuperseded(run: id) {
             id = try registerWithVideos()
         }
@@ -130,14 +131,14 @@ package final class RecordedRun {
             outcome.failedVideos += lost
         }
         let scores = try store.countScores(run: id, videos: videos.map(\.id))
-        let settled = try store.completedMetrics(run: id, videos: videos.map(\.id))
-        let lacking = videos.map { missing.metrics(for: sample($0), $0, settled[$0.id]) }
-        let open = lacking.map(\.count)
-        outcome.scoredVideos = zip(videos, open).count { $0.status == .finished && $1 == 0 }
+        let completed = try store.completedMetrics(run: id, videos: videos.map(\.id))
+        let lacking = videos.map { missing.metrics(for: sample($0), $0, completed[$0.id]) }
+        let missingCounts = lacking.map(\.count)
+        outcome.scoredVideos = zip(videos, missingCounts).count { $0.status == .finished && $1 == 0 }
         outcome.scores = videos.count * (resolved.metrics.count + resolved.ratings.infos.count)
         outcome.finishedScores = scores[.finished] ?? 0
         outcome.failedScores = scores[.failed] ?? 0
-        outcome.skippedScores = outcome.scores - outcome.finishedScores - open.reduce(0, +)
+        outcome.skippedScores = outcome.scores - outcome.finishedScores - missingCounts.reduce(0, +)
         outcome.failedSets = try store.setFailures(run: id).count {
             !$0.isOmission && (ofAllVariants || assignment.selects(variantIndex: $0.variantIndex))
         }
@@ -169,16 +170,17 @@ struct MissingScores {
 
     /// - Parameters:
     ///   - video: nil for a video that the store does not have yet.
-    ///   - settled: ids of the metrics with a value, or with a reason in the file to have none. A failure is tried again.
+    ///   - completed: ids of the metrics with a value, or with a reason in the file to have none. A failure is tried again.
     ///   - isPruned: whether metrics of sets need the video's features again.
     func metrics(
-        for sample: SampleRecord, _ video: RunVideo?, _ settled: Set<String>?, isPruned: Bool = false
+        for sample: SampleRecord, _ video: RunVideo?, _ completed: Set<String>?, isPruned: Bool = false
     )
         -> [any Metric]
     {
         metrics.filter { metric, info in
-            (settled?.contains(info.id) != true || isPruned && metric is any SetMetric)
-                && plan.lack(of: info, on: sample, video: video) == nil
+            let lacksValue = completed?.contains(info.id) != true
+            let lacksFeatures = isPruned && metric is any SetMetric
+            return (lacksValue || lacksFeatures) && plan.lack(of: info, on: sample, video: video) == nil
         }.map(\.metric)
     }
 }

@@ -41,8 +41,9 @@ package struct ReferenceFeatures {
         /// SHA-256 of the file; nil if it cannot be read.
         let hash: String?
 
-        /// The id under which the job is claimed. It is above the id of any row of the database, and equal for equal contents.
-        var claim: Int64 { 1 << 48 + (hash.flatMap { Int64($0.prefix(11), radix: 16) } ?? Int64(index)) }
+        /// The number under which a process reserves this job in the database, so that no other reads the video at the same
+        /// time. It is equal for equal contents, and above the id of any row.
+        var claim: Int64 { (1 << 48) + (hash.flatMap { Int64($0.prefix(11), radix: 16) } ?? Int64(index)) }
 
         /// Does nothing, because the features are looked up when the video is read.
         func refresh(from store: Store) {}
@@ -148,7 +149,7 @@ extension ReferenceFeatures {
             let reason = video.failures.keys.min().flatMap { video.failures[$0] }
             return ReferenceRecord(
                 path: store.recorded(video.path), sha256: video.hash, variantIndex: video.variantIndex,
-                status: reason == nil ? .used : video.isReadable ? .unsuitable : .failed,
+                status: reason == nil ? .used : (video.isReadable ? .unsuitable : .failed),
                 reason: reason?.unnamed.description)
         }
     }
@@ -168,9 +169,10 @@ extension ReferenceFeatures {
     func videos(for metric: MetricDescriptor, variantIndex: Int? = nil, samples: [String] = []) -> [SetVideo]
     {
         let used = videos.filter { video in
-            (video.variantIndex == nil || video.variantIndex == variantIndex)
-                && metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
-                && video.video.map { metric.takesImages || $0.metadata.areImages != true } == true
+            let isForVariant = video.variantIndex == nil || video.variantIndex == variantIndex
+            let hasFeatures = metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
+            guard isForVariant, hasFeatures, let entry = video.video else { return false }
+            return metric.takesImages || entry.metadata.areImages != true
         }
         let setVideos = used.compactMap(\.video)
         if videos.contains(where: { $0.sample != nil }) {

@@ -6,9 +6,11 @@ import Planning
 import Store
 import StoredWork
 
-/// Gives the reference videos of a run with their features.
+/// Gives the reference videos of a run with their features, for distribution metrics such as FVD.
 ///
-/// A custom model need not state the length, size or window of its videos, so its reference clips become known as it generates.
+/// If the plan has cuts, the references are clips that are cut from the samples' own real videos to match each model's length,
+/// size and crop. A custom model need not state those, so its clips become known only as it generates, and each `read` may
+/// return more.
 package final class ReferenceReader {
     private let run: RecordedRun
     private let pipeline: VideoPipeline
@@ -42,7 +44,8 @@ package final class ReferenceReader {
         run.resolved.metrics.map(\.descriptor).filter { $0.inputs.contains(.referenceSet) }
     }
 
-    /// Reads references until one can be used, and says what is wrong with those before it. Reading all would keep the generator waiting.
+    /// Returns a warning if the first reference videos cannot be used, so that the user learns of it before hours of
+    /// generating. It reads only as many as it takes to find a usable one.
     package func warningBeforeGenerating() throws -> String? {
         guard case .videos(let planned) = run.resolved.reference, !metrics.isEmpty else { return nil }
         let clips = try clips(of: planned, scoredOnly: false)

@@ -61,8 +61,10 @@ struct Reuse {
         video: RunVideo, found: Store.GeneratedFile
     )] {
         let wanted = videos.filter { video in
-            resolved.plan.variants[video.variantIndex].kind != .imported
-                && video.file.map { (try? FileHash.of(store.absolute($0.path))) != $0.sha256 } ?? true
+            guard resolved.plan.variants[video.variantIndex].kind != .imported else { return false }
+            guard let file = video.file else { return true }
+            let isIntact = (try? FileHash.of(store.absolute(file.path))) == file.sha256
+            return !isIntact
         }
         // Two variants of one run may share a row.
         return try wanted.uniqued(by: \.id).grouped(by: \.variantIndex).flatMap { videos in

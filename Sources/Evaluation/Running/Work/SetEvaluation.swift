@@ -35,7 +35,7 @@ package struct SetEvaluation {
     /// Values that were computed in this process and are not in the store yet, by `SetScoreKey.digest`.
     private var unsaved: [String: NamedValue]
     /// Precision and recall by name and contents of the set. They are cached because one search for neighbours gives both.
-    private var coverages: [[String]: PrecisionRecallMetric.Both] = [:]
+    private var precisionAndRecall: [[String]: PrecisionRecallMetric.Both] = [:]
     private var resolved: ResolvedPlan { run.resolved }
 
     package private(set) var values: [SetScore] = []
@@ -87,18 +87,23 @@ package struct SetEvaluation {
         try requireVideos(all, of: variantIndex, real, metric)
         let omitted = samplesWithoutClip(in: all, real)
         let videos = sets.set(of: variantIndex, metric, without: omitted)
+
+        // Reuse the value if these two sets have been compared before.
         let references = references.of(variantIndex: variantIndex)
         let referenceHash = sets.hash(of: real)
         let key = sets.key(resolved.planned(metric), metric, videos: videos, reference: real).digest
         let known = try unsaved[key] ?? stored(descriptor.id, key: key)
         var value = try known?.renamed(to: videos.name) ?? computed(metric, videos, against: reference)
         unsaved[key] = NamedValue(value: value, name: videos.name)
+        // A run with `--until-decided` also stores the values of its interim tests, which are called looks.
         if let rule = resolved.plan.hashed.stopping, let metric = metric as? UnpairedKernelMetric {
             let looks = KernelLooks(rule, resolved, sets, references)
             value.looks = isFinal ? try looks.all(of: variantIndex, metric) : nil
         } else {
             value.looks = nil
         }
+
+        // Add the warnings about how this run's files were read. They are not part of a reused value.
         var reading: [SetValue.Caution] = []
         if let real, resolved.plan.hashed.cuts == nil {
             reading += SetDifference.all(of: videos.videos, from: real.videos).map(\.caution)
@@ -112,14 +117,16 @@ package struct SetEvaluation {
         }
         value.cautions += reading
         try descriptor.check(value.value, of: videos.name)
+
+        // Record what a report needs to test the value and to compute it again.
         let names = sets.videos(of: variantIndex, descriptor.id, without: omitted).map {
             "\($0.sample) \($0.seed)"
         }
-        let isOfNoRow = if case .videos = resolved.reference { true } else { false }
+        let hasSeparateReferenceFiles = if case .videos = resolved.reference { true } else { false }
         let unused = metric.isCompared ? references.failures(of: descriptor).map(\.path) : nil
         var details = SetDetails(inputs: key, value: value)
         details.pairing = SHA256.hex(of: (names + [referenceHash]).joined(separator: "\n").utf8)
-        details.reference = isOfNoRow ? real?.videos : nil
+        details.reference = hasSeparateReferenceFiles ? real?.videos : nil
         details.omittedSamples = omitted
         details.unreadReferences = unused
         details.unsuitableReferences = unused.map { Set($0).subtracting(references.unreadable).sorted() }
@@ -169,8 +176,8 @@ package struct SetEvaluation {
             return try metric.evaluate(videos, against: reference)
         }
         let set = [videos.name, videos.contentHash]
-        let both = try coverages[set] ?? metric.both(of: videos, against: reference)
-        coverages[set] = both
+        let both = try precisionAndRecall[set] ?? metric.both(of: videos, against: reference)
+        precisionAndRecall[set] = both
         return both(metric.form)
     }
 

@@ -19,7 +19,8 @@ public struct Shard: Sendable, Hashable {
         guard count >= 1, (1...count).contains(position) else {
             throw RunnerError.badShard(found: "\(position)/\(count)")
         }
-        (self.position, self.count) = (position, count)
+        self.position = position
+        self.count = count
     }
 
     /// Reads `2/4`. Throws: `RunnerError.badShard`.
@@ -53,12 +54,13 @@ package enum RunPart: Sendable, Hashable {
     /// The shard to work on. It is nil for the whole plan.
     package var shard: Shard? { if case .shard(let shard) = self { shard } else { nil } }
 
-    /// One of several equal shares of this part, as a shard of the whole plan.
-    package func divided(into share: Shard) -> Shard {
-        guard case .shard(let shard) = self else { return share }
+    /// Splits this part further, as among the GPUs of one node, and returns the piece as a shard of the whole plan. For
+    /// example, piece 2/3 of shard 1/4 is shard 5/12.
+    package func divided(into subShard: Shard) -> Shard {
+        guard case .shard(let shard) = self else { return subShard }
         var result = shard
-        result.position = shard.position + shard.count * (share.position - 1)
-        result.count = shard.count * share.count
+        result.position = shard.position + shard.count * (subShard.position - 1)
+        result.count = shard.count * subShard.count
         return result
     }
 

@@ -20,7 +20,13 @@ extension RunVideo: Claimable {
     }
 }
 
-/// Divides videos among the processes that work with a store, and among the threads of this one.
+/// Divides videos among the processes that work with one database, and among the threads of this one.
+///
+/// Before a process works on a video, it claims it: it takes a lock that other processes see. Videos that another process holds
+/// are skipped, and tried again at the end. Within the process, several videos are worked on in parallel, each in a lane, which
+/// is a share of the threads.
+///
+/// It also passes progress and messages from all lanes to the observer, one call at a time.
 package final class SharedWork {
     private let store: Store
     package let observer: any RunObserver
@@ -30,33 +36,36 @@ package final class SharedWork {
     /// The work that this process has done so far.
     package private(set) var done = RunOutcome.Work()
     /// The lock that guards `done` and the observer while several videos are worked on in parallel.
-    private let turn = NSRecursiveLock()
+    private let lock = NSRecursiveLock()
     /// The stage whose progress is shown while others go on at the same time.
     private var pinned: (stage: RunStage, done: Int)?
-    private var told: Set<String> = []
+    private var reportedNotes: Set<String> = []
     private var scoringClock = ScoringClock()
 
     package init(
         _ store: Store, _ observer: any RunObserver, _ interruption: Interruption,
         uptime: @escaping @Sendable () -> Double
     ) {
-        (self.store, self.observer, self.interruption, self.uptime) = (store, observer, interruption, uptime)
+        self.store = store
+        self.observer = observer
+        self.interruption = interruption
+        self.uptime = uptime
     }
 
     /// Adds to what was done, from any thread.
-    func count(_ body: (inout RunOutcome.Work) -> Void) { turn.withLock { body(&done) } }
+    func count(_ body: (inout RunOutcome.Work) -> Void) { lock.withLock { body(&done) } }
 
     /// Tells the observer something, from any thread.
-    package func tell(_ body: (any RunObserver) -> Void) { turn.withLock { body(observer) } }
+    package func tell(_ body: (any RunObserver) -> Void) { lock.withLock { body(observer) } }
 
     /// Reports a note only the first time, because many videos may cause the same one.
     func tellOnce(_ note: Note) {
-        turn.withLock { if told.insert(note.text).inserted { observer.report(note) } }
+        lock.withLock { if reportedNotes.insert(note.text).inserted { observer.report(note) } }
     }
 
     /// Shows the progress of one stage until `unpin`. An observer follows one stage at a time, so `work` shows none meanwhile.
     func pin(_ stage: RunStage, total: Int, done: Int) {
-        turn.withLock {
+        lock.withLock {
             pinned = (stage, done)
             observer.begin(stage, total: total, done: done)
         }
@@ -64,14 +73,14 @@ package final class SharedWork {
 
     /// Counts one more video of the pinned stage, if there is one.
     func advancePinnedStage() {
-        turn.withLock {
+        lock.withLock {
             pinned?.done += 1
             if let pinned { observer.advance(pinned.stage, done: pinned.done) }
         }
     }
 
     func unpin() {
-        turn.withLock {
+        lock.withLock {
             if let pinned { observer.end(pinned.stage) }
             pinned = nil
         }
@@ -91,19 +100,22 @@ package final class SharedWork {
         remaining: @escaping (Video) throws -> Task?,
         attempt: @escaping ([(video: Video, task: Task)]) throws -> Void
     ) throws -> [Video] {
-        var (pending, finished) = (videos, done)
+        var pending = videos
+        var finished = done
         var isShown = false
         func show() {
             guard !isShown, pinned == nil else { return }
             isShown = true
             observer.begin(stage, total: total, done: finished)
         }
-        turn.withLock(show)
+        lock.withLock(show)
         defer { if isShown { tell { $0.end(stage) } } }
         var waiting = Waiting(since: uptime())
         var lastFinish = uptime()
+        // Each iteration tries all pending videos once. Those that other processes hold are the pending ones of the next.
         while !pending.isEmpty {
-            var (held, left): ([Video], ArraySlice<Video>) = ([], pending[...])
+            var claimedByOthers: [Video] = []
+            var untried = pending[...]
             func advance(_ count: Int) {
                 show()
                 finished += count
@@ -111,10 +123,10 @@ package final class SharedWork {
             }
             /// Claims the next videos with something to do; nil after the last.
             func next() throws -> [(video: Video, task: Task)]? {
-                while !left.isEmpty {
+                while !untried.isEmpty {
                     try interruption.check()
-                    let group = left.prefix(max(try together(left), 1))
-                    left = left.dropFirst(group.count)
+                    let group = untried.prefix(max(try together(untried), 1))
+                    untried = untried.dropFirst(group.count)
                     var granted: [Video] = []
                     for var video in group {
                         switch store.claim(video: video.claim) {
@@ -123,45 +135,45 @@ package final class SharedWork {
                             try video.refresh(from: store)
                             granted.append(video)
                         case .held(let process):
-                            held.append(video)
+                            claimedByOthers.append(video)
                             waiting.holders[video.claim] = process
                         }
                     }
-                    let open = try releasing(granted) {
+                    let jobs = try releasing(granted) {
                         try granted.compactMap { video in try remaining(video).map { (video, $0) } }
                     }
-                    let ids = Set(open.map(\.0.claim))
+                    let ids = Set(jobs.map(\.0.claim))
                     for video in granted where !ids.contains(video.claim) {
                         store.release(video: video.claim)
                     }
-                    advance(granted.count - open.count)
-                    if !open.isEmpty { return open }
+                    advance(granted.count - jobs.count)
+                    if !jobs.isEmpty { return jobs }
                 }
                 return nil
             }
-            try inLanes(lanes, next: next) { [self] open in
-                try releasing(open.map(\.video)) { try attempt(open) }
-                turn.withLock {
+            try inLanes(lanes, next: next) { [self] jobs in
+                try releasing(jobs.map(\.video)) { try attempt(jobs) }
+                lock.withLock {
                     if stage == .score {
                         let now = uptime()
                         let time = scoringClock.add(
-                            videos: open.count, seconds: now - lastFinish,
-                            unscored: total - finished - open.count,
+                            videos: jobs.count, seconds: now - lastFinish,
+                            unscored: total - finished - jobs.count,
                             overlapsGeneration: pinned != nil)
                         lastFinish = now
                         (observer as? any NoteObserver)?.receive(time)
                     }
-                    advance(open.count)
+                    advance(jobs.count)
                 }
             }
-            guard waits else { return held }
-            if held.count == pending.count {
+            guard waits else { return claimedByOthers }
+            if claimedByOthers.count == pending.count {
                 tell { waiting.announce(at: uptime(), $0) }
                 Thread.sleep(forTimeInterval: 0.2)
             } else {
                 waiting = Waiting(since: uptime())
             }
-            pending = held
+            pending = claimedByOthers
         }
         return []
     }
@@ -184,11 +196,11 @@ package final class SharedWork {
         _ count: Int, next: @escaping () throws -> Job?, _ body: @escaping (Job) throws -> Void
     ) throws {
         var hasFailed = false
-        let lane = Lane { [turn] in
+        let lane = Lane { [lock] in
             do {
-                while let job = try turn.withLock({ try hasFailed ? nil : next() }) { try body(job) }
+                while let job = try lock.withLock({ try hasFailed ? nil : next() }) { try body(job) }
             } catch {
-                turn.withLock { hasFailed = true }
+                lock.withLock { hasFailed = true }
                 throw error
             }
         }
@@ -198,7 +210,7 @@ package final class SharedWork {
         }
     }
 
-    /// The body of one lane. The state that lanes share is guarded by `turn`.
+    /// The body of one lane. The state that lanes share is guarded by `lock`.
     private struct Lane: @unchecked Sendable { let body: () throws -> Void }
 }
 

@@ -46,8 +46,10 @@ struct StoredVideos {
         encoding = plan.encoding
     }
 
-    /// Finds earlier columns of real clips with the same cut, and the samples whose source video is unchanged. The identity of
-    /// such a column covers the whole test set, but each clip depends only on its own source.
+    /// Finds the reference clips that earlier runs with `--real-clips` have stored, and that this run can reuse.
+    ///
+    /// That variant's hash covers the whole test set, so adding one sample changes it. A stored clip is still valid if it was
+    /// cut in the same way, and its own source video is unchanged.
     private static func realClips(like variantIndex: Int, of plan: RunPlan, in store: Store) throws
         -> [Source]
     {

@@ -23,9 +23,9 @@ extension VideoScorer {
             if (try? FileHash.of(run.resolved.path(of: video, in: store))) == file.sha256 {
                 missing.append(video)
             } else {
-                let plain = self.key(
+                let withoutImage = self.key(
                     of: video, sha256: file.sha256, fileRate: file.framesPerSecond, image: nil)
-                try store.keepFirstVersion(of: plain, for: key)
+                try store.keepFirstVersion(of: withoutImage, for: key)
             }
         }
         missing = missing.uniqued(by: inspectionKey)
@@ -53,18 +53,19 @@ extension VideoScorer {
     {
         let store = run.store
         let stored = StoredFindings(store: store)
-        let plain = key(of: video, sha256: sha256, fileRate: fileRate, image: nil)
+        let withoutImage = key(of: video, sha256: sha256, fileRate: fileRate, image: nil)
         let hash = imageHash(of: video)
         let withImage = key(of: video, sha256: sha256, fileRate: fileRate, image: hash)
         var pass = pass
-        // Bars never change, so they would hide the events of the picture between them.
+        // Bars (plain borders) never change, so they would hide events in the picture between them. That picture is inspected
+        // separately.
         if let picture = pass.findings.insideBars,
-            try !store.isInspected(plain) || !store.isInspected(withImage)
+            try !store.isInspected(withoutImage) || !store.isInspected(withImage)
         {
             pass.inspector = try pipeline.reader.inspect(
                 picture, of: run.resolved.path(of: video, in: store), hash: sha256, like: pass)
         }
-        try stored.keep(pass, for: plain)
+        try stored.keep(pass, for: withoutImage)
         guard let inspector = pass.inspector, let hash, try !store.isInspected(withImage) else { return }
         var image = try inputImage(of: video)
         if pass.findings.insideBars != nil, let whole = image {

@@ -47,10 +47,10 @@ package struct VideoScorer {
         let all = try run.videos()
         let videos = all.filter { $0.file != nil || run.isImported($0) }
         let reopened = try withheld.update(with: all, of: run, pipeline)
-        let settled = try store.completedMetrics(run: run.id, videos: videos.map(\.id))
-        let unscored = videos.filter { missing(of: $0, settled, pruned) != nil }
-        let open = unscored.filter { isWanted($0) || reopened.contains($0.variantIndex) }
-        guard !open.isEmpty else { return [] }
+        let completed = try store.completedMetrics(run: run.id, videos: videos.map(\.id))
+        let unscored = videos.filter { missing(of: $0, completed, pruned) != nil }
+        let toScore = unscored.filter { isWanted($0) || reopened.contains($0.variantIndex) }
+        guard !toScore.isEmpty else { return [] }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
         let steps = VideoPipeline.Steps(
             contents: contents,
@@ -59,12 +59,13 @@ package struct VideoScorer {
             },
             commit: commit, fail: fail)
         return try pipeline.process(
-            groupedBySize(open), as: .score, done: videos.count - unscored.count, total: total, waits: waits,
+            groupedBySize(toScore), as: .score, done: videos.count - unscored.count, total: total,
+            waits: waits,
             steps)
     }
 
-    /// Withholds the scores that a `ClipQuestion` about all videos puts in doubt. A merge needs this, because a shard has seen
-    /// only its own.
+    /// Withholds the paired scores of models for which it is unclear which reference frames they should be compared with; see
+    /// `ClipQuestion`. A merge needs this, because each shard has judged that from its own videos only.
     package func withholdScoresInQuestion() throws {
         try scoreMissing(where: { _ in false })
     }
@@ -98,17 +99,17 @@ package struct VideoScorer {
     }
 
     /// The metrics that a video lacks; nil where there is nothing to do.
-    private func missing(of video: RunVideo, _ settled: [Int64: Set<String>], _ pruned: Set<String>)
+    private func missing(of video: RunVideo, _ completed: [Int64: Set<String>], _ pruned: Set<String>)
         -> [any Metric]?
     {
         if !run.wasFinished, run.hasChanged(video) { return resolved.metrics }
+        let isPruned =
+            video.file.map { pruned.contains(resolved.plan.view(of: video).content($0.sha256)) } ?? false
         let metrics = run.missing.metrics(
-            for: run.sample(video), video, settled[video.id],
-            isPruned: video.file.map { pruned.contains(resolved.plan.view(of: video).content($0.sha256)) }
-                ?? false)
+            for: run.sample(video), video, completed[video.id], isPruned: isPruned)
         // An imported video without a file record has yet to be read. A generated one without a file cannot be scored.
-        let isOpen = video.file == nil ? run.isImported(video) : !metrics.isEmpty
-        return isOpen ? metrics : nil
+        let needsWork = video.file == nil ? run.isImported(video) : !metrics.isEmpty
+        return needsWork ? metrics : nil
     }
 
     private func commit(_ video: RunVideo, _ metrics: [any Metric]) throws {
@@ -157,7 +158,7 @@ package struct VideoScorer {
         let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
         let rate = runVideo.file?.framesPerSecond ?? pass.file.framesPerSecond
         try keepFindings(of: pass, runVideo, sha256: content, fileRate: rate)
-        var features = FeaturesAtHand(
+        var features = AvailableFeatures(
             sample: sample, metadata: pass.metadata, frames: frames,
             image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
             prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
@@ -178,13 +179,18 @@ package struct VideoScorer {
             work.scored += scored.count
             if pass.wasDecoded { work.decoded += 1 }
         }
-        let (fresh, form) = (features.fresh, pass.file)
+        let fresh = features.fresh
+        // An imported video gets its file record when it is first read.
+        var newFile: VideoFile?
+        if runVideo.file == nil {
+            let form = pass.file
+            newFile = VideoFile(
+                sha256: content, path: store.recorded(path), frames: form.frames ?? 0, width: form.width,
+                height: form.height, framesPerSecond: form.framesPerSecond,
+                traits: pass.wasDecoded ? pass.traits : file?.traits ?? [])
+        }
         return ScoredVideo(
-            file: runVideo.file == nil
-                ? VideoFile(
-                    sha256: content, path: store.recorded(path), frames: form.frames ?? 0, width: form.width,
-                    height: form.height, framesPerSecond: form.framesPerSecond,
-                    traits: pass.wasDecoded ? pass.traits : file?.traits ?? []) : nil,
+            file: newFile,
             extractors: reader.cache.extractors(of: fresh.map(\.key)), features: fresh.map(\.record),
             scores: scores, timings: [whole] + timings)
     }
@@ -267,11 +273,11 @@ package struct VideoScorer {
         try reader.decoder.firstFrame(of: sample, in: resolved.testSet, hash: hash)
     }
 
-    /// Computes one score. Returns nil if a custom metric was given up. The video then stays untried, so that the next command
-    /// can tell it from bad ones.
+    /// Computes one score. Returns nil if a custom metric's script has been stopped for good. No failure is recorded then,
+    /// because the video is not at fault.
     private func score(
         _ metric: any Metric, of video: ScoredFile, _ runVideo: RunVideo, at path: String,
-        _ features: FeaturesAtHand
+        _ features: AvailableFeatures
     ) throws
         -> ScoreRecord?
     {
@@ -329,7 +335,7 @@ package struct VideoScorer {
 }
 
 /// The features of one video, its input image and its prompt, from which each metric gets those that it reads.
-private struct FeaturesAtHand {
+private struct AvailableFeatures {
     let sample: Sample
     let metadata: VideoMetadata
     let frames: KnownFeatures

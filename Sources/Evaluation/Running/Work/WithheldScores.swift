@@ -2,7 +2,11 @@ import Planning
 import Store
 import StoredWork
 
-/// Follows the `ClipQuestions` of a run while its custom models generate, and says which scores have to wait for an answer.
+/// Holds back the scores of a model while it is unclear which reference frames its videos should be compared with.
+///
+/// For example, a custom model's frames may turn out to match every third real frame. Such a doubt is a `ClipQuestion`, which
+/// only the user can answer, with an option such as `--reference-stride`. It may arise only after several videos have been
+/// generated, so it is checked again before each batch is scored.
 final class WithheldScores {
     private var questions = ClipQuestions()
     /// The reason for each variant's withheld scores, by its index.
@@ -16,7 +20,7 @@ final class WithheldScores {
     {
         guard !run.wasFinished else { return [] }
         let resolved = run.resolved
-        let before = reasons
+        let previousReasons = reasons
         questions = try resolved.clipQuestions(with: runVideos, decoder: pipeline.reader.decoder) {
             try resolved.path(of: $0, in: run.store)
         }
@@ -25,7 +29,7 @@ final class WithheldScores {
             reasons[variantIndex] = questions.reason(ofVariant: variantIndex)
         }
 
-        let changed = Set(variantIndices.filter { reasons[$0] != before[$0] })
+        let changed = Set(variantIndices.filter { reasons[$0] != previousReasons[$0] })
         for metric in resolved.plan.metrics {
             let videos = runVideos.filter {
                 changed.contains($0.variantIndex) && questions.withholds(metric, of: $0)
@@ -39,7 +43,8 @@ final class WithheldScores {
         return changed.intersection(custom)
     }
 
-    /// The first videos may suggest another option than all of them do.
+    /// Whether a variant has as many videos as are inspected, or will get no more. A warning waits for that, because fewer
+    /// videos may suggest a wrong option.
     private static func hasEnoughVideos(_ variantIndex: Int, among videos: [RunVideo]) -> Bool {
         let ownVideos = videos.filter { $0.variantIndex == variantIndex }
         return ownVideos.count { $0.file != nil } >= ClipQuestions.inspectedVideos

@@ -6,7 +6,9 @@ import Metrics
 import Networks
 import Tensor
 
-// Networks without a published value have to find what is known to be in their input: a shift, an object, added noise.
+// Checks that a network works with its trained weights, where no published value exists to compare with. The network has to find
+// what is known to be in its input: a shift, an object, added noise. Each closure gets a `Bench`, which loads the networks and
+// inputs, and returns one measured number for each entry of `expected`.
 extension KnownAnswer {
     static let physical: [KnownAnswer] = [
         flow, interpolation, tracks, detection, captions, action(.umtLogits, class: 377, rank: 1),
@@ -56,6 +58,8 @@ extension KnownAnswer {
         inputs: [CheckInputs.elephant], expected: [.init("median error in pixels", .below(1))]
     ) { bench in
         let points = try bench.feature(.cameraTracks, of: moving(16, right: 2, down: 1, on: bench)).doubles
+        // The first half has the x and y of each point in the first frame, and the second half those in the last. After 15
+        // steps, each should have moved by (30, 15).
         let last = points.count / 2
         // Points near the right and lower borders leave the frame.
         let inner = 32.0...Double(side - 48)

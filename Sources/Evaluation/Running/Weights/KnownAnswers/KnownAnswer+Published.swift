@@ -5,7 +5,8 @@ import Metrics
 import Statistics
 import Tensor
 
-// The checks against values that others have published.
+// Checks that a network with its trained weights reproduces values that others have published. Each closure gets a `Bench`, which
+// loads the networks and inputs, and returns one measured number for each entry of `expected`.
 extension KnownAnswer {
     static let published: [KnownAnswer] = [
         clipExample,
