@@ -26,13 +26,16 @@ package struct SetDifference {
             guard let shortest = lengths.min(), let longest = lengths.max() else { return nil }
             return shortest == longest ? CountText.text(longest, "frame") : "\(shortest) to \(longest) frames"
         }
-        let ours = formats(videos)
-        let theirs = formats(real)
+        let videoFormats = formats(videos)
+        let referenceFormats = formats(real)
 
         var differences: [SetDifference] = []
-        if Set(ours.map(\.size)) != Set(theirs.map(\.size)) {
-            var text = "videos of \(sizes(ours)) are compared with videos of \(sizes(theirs))"
-            let isOtherShape = theirs.contains { ours.map(\.size).allSatisfy($0.size.hasOtherShape) }
+        if Set(videoFormats.map(\.size)) != Set(referenceFormats.map(\.size)) {
+            var text =
+                "videos of \(sizes(videoFormats)) are compared with videos of \(sizes(referenceFormats))"
+            let isOtherShape = referenceFormats.contains {
+                videoFormats.map(\.size).allSatisfy($0.size.hasOtherShape)
+            }
             if isOtherShape {
                 text += "; the references have another shape, and are not cropped to match"
             }
@@ -41,8 +44,10 @@ package struct SetDifference {
                     kind: .otherReferenceSize(isOtherShape: isOtherShape),
                     caution: .init("Sizes differ", text)))
         }
-        if let own = lengths(ours), let other = lengths(theirs), own != other {
-            let text = "videos of \(own) are compared with references of \(other)"
+        if let videoLengths = lengths(videoFormats), let referenceLengths = lengths(referenceFormats),
+            videoLengths != referenceLengths
+        {
+            let text = "videos of \(videoLengths) are compared with references of \(referenceLengths)"
             differences.append(
                 SetDifference(kind: .otherReferenceLength, caution: .init("Lengths differ", text)))
         }

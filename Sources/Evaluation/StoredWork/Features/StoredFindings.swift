@@ -12,7 +12,9 @@ package struct StoredFindings {
         self.store = store
     }
 
-    /// Returns the key for the fits that a video's first frame matches, or nil if it is not checked against its real video.
+    /// Returns the key under which the fits of a video are stored, or nil if its first frame is not checked against its real
+    /// video. A fit is a way to resize the real frame, such as cropping or stretching; those that match the first frame are
+    /// stored.
     package static func key(ofFits video: RunVideo, in plan: RunPlan) -> String? {
         guard let cuts = plan.hashed.cuts, cuts.rules[video.variantIndex].checksWindow, let file = video.file,
             let real = cuts.sources[video.sample]
@@ -26,7 +28,8 @@ package struct StoredFindings {
 
     /// Stores the findings, unless they equal the stored ones. Those of an earlier version of the detection are replaced.
     package func keep(_ findings: PictureFindings, of content: String) throws {
-        if try findings != picture(content) ?? PictureFindings() {
+        let stored = try picture(content) ?? PictureFindings()
+        if findings != stored {
             try keep(findings, under: PictureFindings.key(of: content))
         }
     }

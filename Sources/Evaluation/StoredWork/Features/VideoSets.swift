@@ -22,7 +22,9 @@ package struct VideoSets {
         _ scores: [Int64: [ScoreRecord]], interruption: Interruption? = nil
     ) {
         self.interruption = interruption
-        (self.plan, self.videos, self.scores) = (plan, videos, scores)
+        self.plan = plan
+        self.videos = videos
+        self.scores = scores
         self.samples = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         cache = FeatureCache(store, plan)
     }
@@ -50,10 +52,13 @@ package struct VideoSets {
             }
             return samples[video.sample].flatMap { plan.lack(of: metric, on: $0, video: video) }
         }
-        return reasons.contains(nil) ? nil : reasons.first ?? nil
+        let areAllSkipped = !reasons.contains(nil)
+        guard areAllSkipped, let first = reasons.first else { return nil }
+        return first
     }
 
-    /// Returns the question that the user has to answer before a variant's videos join the set, or nil.
+    /// Returns the reason if a variant's videos are withheld because it is unclear which reference frames they should be
+    /// compared with. The user has to settle that with an option such as `--reference-stride`.
     package func openQuestion(of variantIndex: Int, _ metric: String) -> Reason? {
         for video in videos where video.variantIndex == variantIndex {
             let cause = scores[video.id]?.first { $0.metric == metric }?.cause

@@ -4,25 +4,30 @@ import Foundation
 import Planning
 import Store
 
-/// Where results go: a named folder, or a folder below `runs/` named after the input. Different inputs never share a
-/// folder.
+/// The folder that a command's results go to: the one that the user names, or a default folder below `runs/`.
+///
+/// A default folder is named after the input, so scoring `clips/` gives `runs/clips`. It is claimed for these inputs by listing
+/// their paths in its file `inputs.txt`. Other inputs of the same name then get `runs/clips-2`, and so on.
 public struct ResultFolder: Sendable {
-    /// The name below `runs/`, or nil if the user has given a path, which is then in `named`.
+    /// The name below `runs/`, or nil if the user has given a path, which is then in `givenPath`.
     private let name: String?
-    private let named: String
+    private let givenPath: String
     /// Full paths of the user's files; none for test sets that need none, whose folders their names keep apart.
     private let inputs: [String]
     /// Whether the inputs are finished videos, and not a test set or a plan.
     private let isScoring: Bool
 
     /// The name of the file in a results folder that lists the inputs it belongs to.
-    private static let note = "inputs.txt"
+    private static let inputsFileName = "inputs.txt"
 
     /// Whether the user left the choice to the program. Only then is finished work taken from the other folders in `runs/`.
     package private(set) var isDefault = true
 
     public init(_ path: String) {
-        (name, named, inputs, isScoring) = (nil, path, [], false)
+        name = nil
+        givenPath = path
+        inputs = []
+        isScoring = false
         isDefault = false
     }
 
@@ -39,7 +44,9 @@ public struct ResultFolder: Sendable {
     ///   - name: of a test set or plan.
     ///   - file: the plan, or the user's files that the test set is made of.
     package init(name: String, for file: String? = nil) {
-        (self.name, named, isScoring) = (name, "", false)
+        self.name = name
+        givenPath = ""
+        isScoring = false
         inputs = file.map { [URL(fileURLWithPath: $0).resolvingSymlinksInPath().path] } ?? []
     }
 
@@ -47,7 +54,8 @@ public struct ResultFolder: Sendable {
     ///
     /// - Parameter videos: files, folders, patterns or manifests, as they were given.
     package init(scoring videos: [String]) {
-        (named, isScoring) = ("", true)
+        givenPath = ""
+        isScoring = true
         inputs = Set(videos.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).sorted()
         // Several inputs, and files of a pattern, are called after the folder that they share.
         let parts = inputs.map { path in
@@ -59,16 +67,17 @@ public struct ResultFolder: Sendable {
         // The folder for several models joins their names, as in `a-b`.
         let modelNames = videos.map(Self.modelName)
         let names = Set(modelNames.compactMap(\.self)).sorted().joined(separator: "-")
-        guard videos.count < 2 || modelNames.contains(nil) || names.count > Self.longestName else {
+        let areSeveralModels = videos.count >= 2 && !modelNames.contains(nil)
+        if areSeveralModels, names.count <= Self.longestName {
             name = names
             return
         }
         let last = common.last.map(String.init) ?? "videos"
-        let isSole = inputs.count == 1 && parts[0].count == inputs[0].split(separator: "/").count
+        let isSinglePath = inputs.count == 1 && parts[0].count == inputs[0].split(separator: "/").count
         let kind = PathKind(at: inputs.first ?? "")
         // A single NAME=FOLDER is called by its name.
-        let title = isSole && kind == nil ? String(last.prefix { $0 != "=" }) : last
-        name = isSole && kind != .folder ? (title as NSString).deletingPathExtension : title
+        let title = isSinglePath && kind == nil ? String(last.prefix { $0 != "=" }) : last
+        name = isSinglePath && kind != .folder ? (title as NSString).deletingPathExtension : title
     }
 
     /// The largest number of characters in a name that joins several models.
@@ -88,7 +97,7 @@ public struct ResultFolder: Sendable {
 
     /// The folder that these inputs have or would get.
     public var path: String {
-        guard let name else { return named }
+        guard let name else { return givenPath }
         let first = "\(Self.root)/\(name)"
         if isClaimed(first) { return first }
         // These inputs may have `runs/test-2` although `runs/test` has been deleted since.
@@ -96,7 +105,7 @@ public struct ResultFolder: Sendable {
 
         var path = first
         var number = 1
-        while !isOurs(path) {
+        while !isAvailable(path) {
             number += 1
             path = "\(first)-\(number)"
         }
@@ -120,7 +129,8 @@ public struct ResultFolder: Sendable {
         let scored = Set(inputs.map(Self.portable))
         return Store.paths(in: Self.root).filter { store in
             let folder = store.parentFolder
-            return folder != thisFolder && owner(of: folder)?.contains(where: scored.contains) == true
+            return folder != thisFolder
+                && recordedInputs(of: folder)?.contains(where: scored.contains) == true
         }
     }
 
@@ -131,7 +141,7 @@ public struct ResultFolder: Sendable {
             try RunnerError.makeFolder(path)
             if inputs.isEmpty || isClaimed(path) { return path }
             do {
-                let file = try PartialFile(for: "\(path)/\(Self.note)")
+                let file = try PartialFile(for: "\(path)/\(Self.inputsFileName)")
                 let text = inputs.map { Self.portable($0) + "\n" }.joined()
                 try Array(text.utf8).withUnsafeBytes(file.write)
                 // Another command may have taken the folder since `path` found it free.
@@ -156,7 +166,9 @@ public struct ResultFolder: Sendable {
             return try body()
         } catch {
             let files = try? FileManager.default.contentsOfDirectory(atPath: claimed)
-            if !newFolders.isEmpty, files == [Self.note] { unlink("\(claimed)/\(Self.note)") }
+            if !newFolders.isEmpty, files == [Self.inputsFileName] {
+                unlink("\(claimed)/\(Self.inputsFileName)")
+            }
             // This fails for a folder with any content, such as a corrected table.
             for folder in newFolders { rmdir(folder) }
             throw error
@@ -166,21 +178,21 @@ public struct ResultFolder: Sendable {
     /// Returns the path of an input relative to the working directory if it is inside it, so that a project can be moved as a
     /// whole.
     private static func portable(_ input: String) -> String {
-        input.hasPrefix(home) ? String(input.dropFirst(home.count)) : input
+        input.hasPrefix(workingDirectory) ? String(input.dropFirst(workingDirectory.count)) : input
     }
 
-    private static var home: String {
+    private static var workingDirectory: String {
         let folder = FileManager.default.currentDirectoryPath
         return URL(fileURLWithPath: folder).resolvingSymlinksInPath().path + "/"
     }
 
-    private func owner(of path: String) -> [String]? {
-        let text = try? String(contentsOfFile: "\(path)/\(Self.note)", encoding: .utf8)
+    private func recordedInputs(of path: String) -> [String]? {
+        let text = try? String(contentsOfFile: "\(path)/\(Self.inputsFileName)", encoding: .utf8)
         return text?.split(separator: "\n").map { Self.portable(String($0)) }
     }
 
     private func isClaimed(_ path: String) -> Bool {
-        owner(of: path) == inputs.map(Self.portable) && !belongsToSweep(path)
+        recordedInputs(of: path) == inputs.map(Self.portable) && !belongsToSweep(path)
     }
 
     /// Whether the folder has a sweep's videos. Scoring a test set's own clips must not replace those results, because `prune`
@@ -189,8 +201,8 @@ public struct ResultFolder: Sendable {
         isScoring && PathKind(at: path + "/videos") == .folder
     }
 
-    private func isOurs(_ path: String) -> Bool {
-        if owner(of: path) != nil { return isClaimed(path) }
+    private func isAvailable(_ path: String) -> Bool {
+        if recordedInputs(of: path) != nil { return isClaimed(path) }
         // A folder without `inputs.txt` belongs to a test set or plan of that name.
         let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         return !isScoring || names.allSatisfy { $0.hasPrefix(".") }

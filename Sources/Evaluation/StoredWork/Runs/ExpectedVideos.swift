@@ -5,6 +5,9 @@ import Statistics
 import Store
 
 /// Decides which absent videos count as missing. Models that were given different samples or seeds do not lack each other's.
+///
+/// A run has a row for every model, sample and seed, and a row without a file in the user's folders is absent. If one model
+/// lacks one of 100 videos, that is a gap. If two models were run on different prompts, it is not.
 extension [RunVideo] {
     /// The videos that the variants are expected to have. If no two variants share a sample, absent videos are not expected.
     package var expected: [RunVideo] {
@@ -12,10 +15,11 @@ extension [RunVideo] {
         let samples = Dictionary(grouping: finished, by: \.sample).mapValues {
             Set($0.map(\.variantIndex)).count
         }
-        let areApart = Set(finished.map(\.variantIndex)).count > 1 && samples.values.allSatisfy { $0 == 1 }
-        if areApart { return filter { !$0.isAbsent } }
-        let few = samplesWithFewerSeeds
-        return withinBlocks.filter { few[$0.sample]?.contains($0.seed) ?? true }
+        let shareNoSample =
+            Set(finished.map(\.variantIndex)).count > 1 && samples.values.allSatisfy { $0 == 1 }
+        if shareNoSample { return filter { !$0.isAbsent } }
+        let limitedSeeds = samplesWithFewerSeeds
+        return withinBlocks.filter { limitedSeeds[$0.sample]?.contains($0.seed) ?? true }
     }
 
     /// The videos without the absent ones whose samples belong to another block. A block is a group of variants that share
@@ -26,10 +30,10 @@ extension [RunVideo] {
         let labellings = present.grouped(by: \.sample).map { videos in
             Dictionary(videos.map { ("\($0.variantIndex)", $0.sample) }) { first, _ in first }
         }
-        let shared = RelatedSamples.groups(labellings)
+        let blockOfVariant = RelatedSamples.groups(labellings)
         // A variant without partners is a block of its own.
         func block(of video: RunVideo) -> String {
-            shared["\(video.variantIndex)"] ?? "only \(video.variantIndex)"
+            blockOfVariant["\(video.variantIndex)"] ?? "only \(video.variantIndex)"
         }
         guard Set(present.map(block)).count > 1 else { return self }
 
@@ -41,9 +45,9 @@ extension [RunVideo] {
     /// prompts and 5 of the others, and those are not missing 20.
     package var samplesWithFewerSeeds: [String: Set<Int>] {
         guard contains(where: \.isAbsent) else { return [:] }
-        let all = Set(map(\.seed)).count
+        let seedCount = Set(map(\.seed)).count
         return Dictionary(grouping: filter { !$0.isAbsent }, by: \.sample).mapValues { Set($0.map(\.seed)) }
-            .filter { all > 2 && 2 * $0.value.count <= all }
+            .filter { seedCount > 2 && 2 * $0.value.count <= seedCount }
     }
 }
 

@@ -5,8 +5,12 @@ import Store
 import Tensor
 import Workers
 
-/// Says before the first video why the stored results of custom models and metrics are reused, or are not, and which videos
-/// and scores are stored only in another precision.
+/// Words the notes and warnings, shown before the first video, about which stored results a command reuses.
+///
+/// - If a custom model's or metric's script or files were edited, its results are computed again. The warning names the files,
+///   and says that `--keep-videos` declares such an edit harmless. `ProgramCode.Decision` has made that decision.
+/// - If videos or scores are stored in fp32 but the command defaults to int16, they are computed again too. The warning names
+///   the option that keeps them.
 package struct ReuseDecision {
     /// The plan of one test set.
     package struct Work {
@@ -47,9 +51,8 @@ package struct ReuseDecision {
         let hasModels = work.flatMap(\.resolved.sources).contains { $0.custom?.code.hasResults == true }
         let inInt16 = work.filter { $0.resolved.plan.hashed.chosenMetricArithmetic != nil }
         let scoresInInt16 = work.contains { !Self.metricsInInt16(of: $0.resolved.plan).isEmpty }
-        let stores =
-            hasModels || !inInt16.isEmpty || scoresInInt16
-            ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
+        let needsStores = hasModels || !inInt16.isEmpty || scoresInInt16
+        let stores = needsStores ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
         for testSet in work {
             variants += try testSet.resolved.programs.map { try Self.variant($0, of: testSet, stores) }
@@ -153,8 +156,9 @@ package struct ReuseDecision {
         let changed = variants.filter { !$0.changes.isEmpty }
         var warnings = changed.grouped { [$0.program.name, "\($0.code.hasResults)"] + $0.changes }.map(
             warning)
-        let twins = variants.filter { $0.code.decision.hasTwin && $0.changes.isEmpty }.map(\.program)
-        warnings += twins.uniqued(by: \.name).map { program in
+        let withResultsElsewhere = variants.filter { $0.code.decision.hasTwin && $0.changes.isEmpty }.map(
+            \.program)
+        warnings += withResultsElsewhere.uniqued(by: \.name).map { program in
             "\(program.name) has results under another path of its script or options, so it gets new \(program.results); "
                 + "if it is the same model, stop and add --keep-videos"
         }
@@ -180,15 +184,15 @@ package struct ReuseDecision {
         return warnings
     }
 
-    private func warning(for alike: [VariantWork]) -> String {
-        let first = alike[0]
+    private func warning(for group: [VariantWork]) -> String {
+        let first = group[0]
         let program = first.program
         let edit = Self.sentence(on: first.code.decision)
         if first.code.hasResults {
             return
                 "\(edit), and \(program.name) goes on with the \(program.results) of an earlier version that matches"
         }
-        let count = alike.map(\.missing).reduce(0, +)
+        let count = group.map(\.missing).reduce(0, +)
         let results = count > 0 ? CountText.text(count, "new video") : "new \(program.results)"
         let warning = "\(edit), so \(program.name) gets \(results)"
         guard !keepsVideos, first.code.decision.otherChanges.isEmpty else { return warning }
@@ -218,15 +222,15 @@ package struct ReuseDecision {
 
     /// A note for each custom model that reuses stored videos.
     package var notes: [String] {
-        variants.filter { $0.stored > 0 }.grouped(by: \.program.name).map { alike in
-            let videos = CountText.text(alike.map(\.stored).reduce(0, +), "stored video")
-            let paths = Set(alike.flatMap(\.code.files).map(\.path)).subtracting(
-                alike.flatMap(\.code.missingFiles))
+        variants.filter { $0.stored > 0 }.grouped(by: \.program.name).map { group in
+            let videos = CountText.text(group.map(\.stored).reduce(0, +), "stored video")
+            let paths = Set(group.flatMap(\.code.files).map(\.path)).subtracting(
+                group.flatMap(\.code.missingFiles))
             let checked =
-                "\(alike[0].program.name) reuses \(videos): checked its options and \(CountText.text(paths.count, "file"))"
-            if alike.allSatisfy(\.code.knowsReads) { return "\(checked) that it read" }
+                "\(group[0].program.name) reuses \(videos): checked its options and \(CountText.text(paths.count, "file"))"
+            if group.allSatisfy(\.code.knowsReads) { return "\(checked) that it read" }
             let reason =
-                alike[0].code.seesReads ? "an earlier i2vbench did not record" : "i2vbench cannot see"
+                group[0].code.seesReads ? "an earlier i2vbench did not record" : "i2vbench cannot see"
             return "\(checked); \(reason) what else it reads"
         }
     }

@@ -4,6 +4,9 @@ import Store
 import Workers
 
 /// Compares the videos that two versions of a custom model have left in some databases.
+///
+/// `--keep-videos` claims that an edit of a script changes no video. If both versions have generated the same sample and the
+/// pixels clearly differ, the claim is disproved.
 struct StoredEvidence: VideoEvidence {
     let stores: [String]
 
