@@ -1,105 +1,27 @@
-import Foundation
 import Synchronization
-
-/// Where networks run: on the processor with this package's kernels, or elsewhere as graphs.
-public struct Device: Sendable, Hashable {
-    /// Name on the command line: `cpu`, `cuda:0`.
-    package let name: String
-    /// Runs graphs on the device; nil for the processor.
-    package let runner: (any GraphRunner)?
-    /// Compares its results with those of the CPU; nil for no comparison.
-    package var checker: (any DeviceChecking)?
-
-    package static let cpu = Device(name: "cpu", runner: nil)
-
-    package init(name: String, runner: (any GraphRunner)?) { (self.name, self.runner) = (name, runner) }
-
-    public static func == (left: Device, right: Device) -> Bool { left.name == right.name }
-
-    public func hash(into hasher: inout Hasher) { hasher.combine(name) }
-
-    /// The precision of generators unless another one is chosen; but see `Compute.defaultsToInt16`.
-    package var generatorPrecision: Precision { self == .cpu ? .float32 : .float16 }
-}
-
-/// Prepares recorded networks for a device.
-package protocol GraphRunner: Sendable {
-    /// Whether graphs may use fused operations that only GPUs have.
-    var isFused: Bool { get }
-
-    /// Opens the device, unless it is open.
-    /// - Throws: an error that says what is missing and how to get it.
-    func open() throws
-
-    /// The device with its driver and libraries; nil before it is opened.
-    var details: String? { get }
-
-    /// Free device memory in bytes; nil if the device computes in main memory.
-    var freeMemory: Int? { get }
-
-    /// - Parameter precision: precision on the device. Inputs and outputs are always Float32.
-    /// - Throws: an error that names what the device refused.
-    func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph
-}
-
-/// A network that is ready to run on a device.
-package protocol PreparedGraph: Sendable {
-    /// The outputs for inputs of the recorded shapes.
-    func callAsFunction(_ inputs: [Tensor]) throws -> [Tensor]
-}
-
-/// An error of a device that may have run out of memory.
-package protocol DeviceFailure: Error {
-    var isOutOfMemory: Bool { get }
-}
-
-extension Error {
-    package var isOutOfDeviceMemory: Bool { (self as? any DeviceFailure)?.isOutOfMemory == true }
-}
 
 /// Runs a network's forward pass on the device of `Compute.current`.
 ///
-/// On the processor it calls the body. For another device it records the body as a graph in the first call, which takes
-/// seconds for large networks, and keeps the last few graphs: one for each device, precision, variant and input shape.
-/// If the device runs out of memory, all graphs are released and the pass is tried once more, with no other beside it.
+/// A network passes its layers as a closure, the body: `try graph(x) { layers($0) }`. On the CPU, the body is simply called.
+/// For a GPU, the first call records the body's operations as a graph, and later calls run that graph. A `GraphCache` keeps one
+/// for each device, precision, variant and input shape.
+///
+/// If the device has a `checker`, results from a GPU or in int16 are also compared with those of the CPU in Float32.
 package final class DeviceGraph: Sendable {
-    private struct Key: Hashable {
-        var device: Device
-        var precision: Precision
-        var usesTF32: Bool
-        var shapes: [[Int]]
-        var byteInputs: [Int]
-        var variant: Int
-    }
-
-    private struct Recording {
-        let key: Key
-        let graph: any PreparedGraph
-        let computations: Set<String>
-    }
-
-    private let capacity: Int
+    private let cache: GraphCache
     private let followsPrecision: Bool
     private let network = LoadedNetwork.current
-    /// Tells it from the other graphs of that network.
+    /// A name that distinguishes this graph from the other graphs of the same network.
     private let part = LoadedNetwork.nameNextGraph()
-    /// The latest one last.
-    private let prepared = Mutex<[Recording]>([])
 
     /// Whether the layers have run in int16, so that they have no Float32 weights any more.
-    private let isRounded = Atomic(false)
+    private let hasRunInInt16 = Atomic(false)
 
-    private struct Holder {
-        weak var owner: DeviceGraph?
-    }
+    /// The devices on which a metric's network has run out of memory.
+    private static let devicesShortOfMemory = Mutex<Set<Device>>([])
 
-    /// Those that may hold device memory, which all networks of a process share.
-    private static let holders = Mutex<[Holder]>([])
-    private static let access = SharedAccess()
-    private static let crowdedDevices = Mutex<Set<Device>>([])
-
-    /// Videos that are scored on a device at once. With more than a network keeps graphs, videos of different sizes would
-    /// replace each other's graphs in every call.
+    /// The number of videos that are scored on a device in parallel. It does not exceed the default capacity, because videos of
+    /// different sizes would then replace each other's graphs in every call.
     package static let videosInFlight = 4
 
     /// The capacity for small networks that take frames of any size. Generated videos are scored as they come, not by size.
@@ -110,7 +32,7 @@ package final class DeviceGraph: Sendable {
 
     /// Whether the networks of metrics have not fitted on the current device together.
     package static var isShortOfMemory: Bool {
-        crowdedDevices.withLock { $0.contains(Compute.current.device) }
+        devicesShortOfMemory.withLock { $0.contains(Compute.current.device) }
     }
 
     /// - Parameters:
@@ -118,7 +40,8 @@ package final class DeviceGraph: Sendable {
     ///   - followsPrecision: whether the device computes in the precision of `Compute.current`, as generators do. Networks
     ///     of metrics compute in Float32 or TF32, because their scores are compared with published ones.
     package init(capacity: Int = 4, followsPrecision: Bool = false) {
-        (self.capacity, self.followsPrecision) = (capacity, followsPrecision)
+        cache = GraphCache(capacity: capacity)
+        self.followsPrecision = followsPrecision
     }
 
     /// Whether forward passes of the current task run on another device than the processor.
@@ -142,18 +65,20 @@ package final class DeviceGraph: Sendable {
     ) throws -> [Tensor] {
         let compute = Compute.current
         guard Self.isActive, let runner = compute.device.runner else {
-            guard followsPrecision, compute.precision == .int16, !Self.isRecording else {
+            let runsInInt16 = followsPrecision && compute.precision == .int16 && !Self.isRecording
+            guard runsInInt16 else {
                 return try body(inputs.map(\.widened))
             }
             return try forwardInInt16(inputs.map(\.widened), comparison, body)
         }
         let inputs = runner is any ByteGraphRunner ? inputs : inputs.map(\.widened)
-        let key = Key(
+        let key = GraphCache.Key(
             device: compute.device, precision: followsPrecision ? compute.precision : .float32,
             usesTF32: compute.usesTF32, shapes: inputs.map(\.shape),
             byteInputs: inputs.indices.filter { inputs[$0].holdsBytes }, variant: variant.hashValue)
         let (outputs, computations) = try forward(inputs, key, runner, body)
         try compute.device.checker?.check(compared(key, variant: variant, computations: computations)) {
+            // The check uses this call's inputs, unless the network supplies a probe, which is other inputs for that purpose.
             guard let probe = comparison.probe?(inputs) else {
                 return try comparison.result(of: outputs, for: inputs, body)
             }
@@ -162,8 +87,10 @@ package final class DeviceGraph: Sendable {
         return outputs
     }
 
-    /// A pass of a generator's network, whose layers then keep only their int16 weights. So the check comes first, and one
-    /// check covers all variants.
+    /// Runs a generator's network on the CPU in int16.
+    ///
+    /// The layers release their Float32 weights during their first such pass. The comparison with Float32 is therefore possible
+    /// only once, before that pass, and counts for all variants of the body.
     private func forwardInInt16(
         _ inputs: [Tensor], _ comparison: CPUComparison, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
@@ -174,51 +101,39 @@ package final class DeviceGraph: Sendable {
             arithmetic: compute.precision.rawValue)
         return try Compute.$current.withValue(compute) {
             try compute.device.checker?.check(graph) {
-                guard !isRounded.exchange(true, ordering: .relaxed) else {
+                guard !hasRunInInt16.exchange(true, ordering: .relaxed) else {
                     return CPUComparison.Result(isConclusive: false)
                 }
                 return try comparison.resultOfInt16(for: comparison.probe?(inputs) ?? inputs, body)
             }
-            isRounded.store(true, ordering: .relaxed)
+            hasRunInInt16.store(true, ordering: .relaxed)
             return try body(inputs)
         }
     }
 
     private static let unnamed = LoadedNetwork(name: "a network", weights: nil)
 
-    private func compared(_ key: Key, variant: some Hashable, computations: Set<String>) -> ComparedGraph {
+    private func compared(_ key: GraphCache.Key, variant: some Hashable, computations: Set<String>)
+        -> ComparedGraph
+    {
         ComparedGraph(
             network: network ?? Self.unnamed, part: "\(part) \(variant)",
             arithmetic: key.usesTF32 ? "tf32" : key.precision.rawValue, computations: computations)
     }
 
     private func forward(
-        _ inputs: [Tensor], _ key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor]
-    ) throws -> (outputs: [Tensor], computations: Set<String>) {
-        func run() throws -> (outputs: [Tensor], computations: Set<String>) {
-            let recording = try recording(for: key, runner, body)
-            return (try recording.graph(inputs), recording.computations)
-        }
-        do {
-            return try Self.access.shared(run)
-        } catch  where error.isOutOfDeviceMemory {
-            if !followsPrecision { Self.crowdedDevices.withLock { _ = $0.insert(key.device) } }
-            return try Self.access.exclusive {
-                Self.releaseAll()
-                do {
-                    return try run()
-                } catch {
-                    // The graph would keep the memory that it has taken so far.
-                    Self.releaseAll()
-                    throw error
-                }
-            }
+        _ inputs: [Tensor], _ key: GraphCache.Key, _ runner: any GraphRunner,
+        _ body: ([Tensor]) throws -> [Tensor]
+    ) throws -> GraphCache.Pass {
+        try cache.run(inputs, key, runner, body) {
+            if !followsPrecision { Self.devicesShortOfMemory.withLock { _ = $0.insert(key.device) } }
         }
     }
 
     /// Runs a body whose inputs and outputs have independent entries along the first axis, such as frames.
     ///
-    /// A device gets exactly `batch` entries in each call, so one graph serves any number of them.
+    /// A device gets exactly `batch` entries in each call, so one graph serves any number of them. With a batch of 8, for
+    /// example, 17 frames take three calls, and the last one is padded.
     package func callAsFunction(
         _ inputs: [Tensor], batch: Int, variant: some Hashable = 0, _ body: ([Tensor]) throws -> [Tensor]
     ) throws -> [Tensor] {
@@ -242,54 +157,8 @@ package final class DeviceGraph: Sendable {
         try self([x], batch: batch) { [try body($0[0])] }[0]
     }
 
-    private static func releaseAll() {
-        for owner in holders.withLock({ $0.compactMap(\.owner) }) { owner.prepared.withLock { $0 = [] } }
-    }
-
-    private func recording(for key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor])
-        throws -> Recording
-    {
-        Self.holders.withLock { holders in
-            holders.removeAll { $0.owner == nil || $0.owner === self }
-            holders.append(Holder(owner: self))
-        }
-        return try prepared.withLock { prepared in
-            if let place = prepared.firstIndex(where: { $0.key == key }) {
-                prepared.append(prepared.remove(at: place))
-            } else {
-                // The oldest goes first, so that the device never holds more copies of the weights.
-                if prepared.count == capacity { prepared.removeFirst() }
-                let graph = try Graph(
-                    inputs: key.shapes, byteInputs: key.byteInputs, isFused: runner.isFused, body)
-                graph.allowsTF32 = key.usesTF32
-                let ready = try runner.prepare(graph, precision: key.precision)
-                prepared.append(Recording(key: key, graph: ready, computations: graph.computations))
-            }
-            return prepared[prepared.count - 1]
-        }
-    }
-
     /// Runs a body with one input and one output.
     package func callAsFunction(_ x: Tensor, _ body: (Tensor) throws -> Tensor) throws -> Tensor {
         try self([x]) { [try body($0[0])] }[0]
-    }
-}
-
-/// A readers-writer lock. A waiting writer holds back new readers.
-private final class SharedAccess: Sendable {
-    private let entrance = NSLock()
-    private let readers = DispatchGroup()
-
-    func shared<Value>(_ body: () throws -> Value) rethrows -> Value {
-        entrance.withLock { readers.enter() }
-        defer { readers.leave() }
-        return try body()
-    }
-
-    func exclusive<Value>(_ body: () throws -> Value) rethrows -> Value {
-        try entrance.withLock {
-            readers.wait()
-            return try body()
-        }
     }
 }
