@@ -45,6 +45,15 @@ import Testing
         #expect(pool.statistics.idle == 0)
     }
 
+    @Test func discardingABlockKeepsTheOthers() {
+        let pool = MemoryPool()
+        let blocks = [1 << 20, 1 << 16].map(pool.take)
+        for (block, capacity) in blocks { pool.give(block, capacity: capacity) }
+        pool.discardBlock(count: 1 << 20)
+        #expect(pool.statistics.idle == 4 << 16)
+        pool.trim()
+    }
+
     @Test func blocksAreAligned() {
         let pool = MemoryPool()
         for count in [1, 17, 1000, 1 << 21] {

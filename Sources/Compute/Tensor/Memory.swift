@@ -49,6 +49,17 @@ package final class MemoryPool: @unchecked Sendable {
         ck_return_memory()
     }
 
+    /// Returns one idle block for `count` values to the system, because no such block will be needed again. The other idle blocks stay.
+    package func discardBlock(count: Int) {
+        let wanted = Self.rounded(max(count, 1))
+        lock.withLock {
+            guard let (pointer, size) = reuse(wanted, waste: wanted) else { return }
+            Foundation.free(pointer)
+            mostUsed = max(used, mostUsed - size)
+            leastUsed = min(leastUsed, mostUsed)
+        }
+    }
+
     package func take(count: Int) -> (UnsafeMutablePointer<Float>, Int) {
         let wanted = Self.rounded(max(count, 1))
         return lock.withLock {

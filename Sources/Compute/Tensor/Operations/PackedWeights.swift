@@ -96,10 +96,11 @@ final class PackedWeights: @unchecked Sendable {
             let strips = roundedStrips(compute.tier)
             rounded[compute.tier] = strips
             if compute.releasesFloatWeights, !isInGraph {
+                let counts = [given?.count, floats?.count].compactMap(\.self)
                 given = nil
                 floats = nil
-                // Nothing will ask for blocks of that size again, so the pool would keep them for nothing.
-                MemoryPool.shared.trim()
+                // The idle blocks of activations have to stay, or every layer of the first pass would pay for new pages.
+                for count in counts { MemoryPool.shared.discardBlock(count: count) }
             }
             return strips
         }
