@@ -45,7 +45,7 @@ struct FormatTable {
 
     var table: Table {
         Table(
-            "formats", "Formats of the videos\(testSet.name.map { " in \($0)" } ?? "").", "",
+            "formats", "Formats of the videos\(testSet.name.map { " in \($0)" } ?? ""), as scored.", "",
             [testSet.context.variantColumn] + Table.numbers(Self.columns.map(\.value) + ["Bars"]),
             rows.map { row in
                 ([Phrase.list(row.names, atMost: 3, of: testSet.context.rowNoun)] + row.cells).map {

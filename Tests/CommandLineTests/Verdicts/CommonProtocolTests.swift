@@ -138,6 +138,17 @@ struct CommonProtocolTests {
         #expect(output.joined(separator: " ").contains(#/“a” and “b” .*32×32 and 48×48.*24 and 8 fps/#))
     }
 
+    @Test(arguments: ["", " --dry-run"]) func rivalsWithBarsAreNotToldToCropEachVideo(option: String) throws {
+        let footage = try Footage()
+        try footage.write("a", .init(bars: 4))
+        try footage.write("b", .init(bars: 12))
+        let result = try footage.project.run(line: score + option)
+        let messages = (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
+            separator: " ")
+        #expect(messages.contains(common))
+        #expect(!messages.contains("--crop"))
+    }
+
     @Test(arguments: ["a", "b"]) func theBetterModelWinsInEitherFormat(better: String) throws {
         let footage = try Footage()
         try footage.write("a", .init(rate: 16, flicker: better == "a" ? 0 : 12))

@@ -107,21 +107,27 @@ extension [Doubt.Entry] {
         let names = flatMap(\.variants).uniqued()
         let kinds = grouped(by: \.doubt.kind).sorted { $0[0].doubt.kind < $1[0].doubt.kind }.map { alike in
             let kind = alike[0].doubt.kind
-            var values = alike.flatMap(\.doubt.values).uniqued().sorted {
-                ConditionDifference.numbers(in: $0).lexicographicallyPrecedes(
-                    ConditionDifference.numbers(in: $1))
-            }
-            // Readers take two values to be in the order of the two names.
-            if names.count == 2, values.count == 2 {
-                let pair = alike[0]
-                values = pair.variants[0] == names[0] ? pair.doubt.values : pair.doubt.values.reversed()
-            }
-            let details = values.count > 3 ? nil : kind.text(ofValues: values)
+            let details = alike.values(of: names).flatMap { kind.text(ofValues: $0) }
             return kind.title + (details.map { " (\($0))" } ?? "")
         }
         guard names.count > 2,
             let odd = names.first(where: { name in allSatisfy { $0.variants.contains(name) } })
         else { return "\(Self.list(names)) differ in \(Phrase.list(kinds))" }
         return "\(Self.list(names.filter { $0 != odd })) differ from “\(odd)” in \(Phrase.list(kinds))"
+    }
+
+    /// Returns the values in which some variants differ, for entries of one kind. It is nil if there are too many to read, or if
+    /// the entries lack one of the variants, whose value would then be missing.
+    private func values(of names: [String]) -> [String]? {
+        let values = flatMap(\.doubt.values).uniqued()
+        guard values.count <= 3, Set(flatMap(\.variants)).count == names.count else { return nil }
+        // Readers take two values to be in the order of the two names.
+        if names.count == 2, values.count == 2 {
+            return self[0].variants[0] == names[0] ? values : values.reversed()
+        }
+        return values.sorted { one, other in
+            ConditionDifference.numbers(in: one).lexicographicallyPrecedes(
+                ConditionDifference.numbers(in: other))
+        }
     }
 }

@@ -26,13 +26,10 @@ package struct DefectSurvey: Sendable {
         for variant in content.variants {
             for kind in content.defects { measure(kind, in: inspected[variant.id] ?? [], of: variant) }
         }
-        // Where only some models have bars, the one advice is a common protocol.
-        let variantCount = content.variants.count(where: \.competes)
-        for index in found.indices where found[index].kind.isFormat {
-            if found.count(where: { $0.kind == found[index].kind }) < variantCount {
-                found[index].remedy = nil
-            }
-        }
+        // Cropping each video by itself can leave two models with different pictures. Their one advice is the common protocol,
+        // which comes with a withheld verdict.
+        guard content.variants.count(where: \.competes) > 1 else { return }
+        for index in found.indices where found[index].kind.isFormat { found[index].remedy = nil }
     }
 
     private mutating func measure(_ kind: Kind, in videos: [InspectedVideo], of variant: Variant) {

@@ -45,8 +45,11 @@ package struct BarSurvey {
             if videos[first].crop == .auto {
                 notes.append("\(finding); --crop auto will remove them")
             } else {
+                let option =
+                    resolved.plan.variants.count(where: \.competes) > 1
+                    ? FrameReduction.option : "--crop auto"
                 warnings.append(
-                    "\(finding); they raise flickering and consistency scores, and --crop auto removes them")
+                    "\(finding); they raise flickering and consistency scores, and \(option) removes them")
             }
         }
     }

@@ -243,15 +243,29 @@ extension CommonProtocol {
             "\(lengths) frames of \(sizes) at \(FrameNoteText.rates(all.map(\.reduction.rate)))\(softening)"
 
         let losses = variants.indices.compactMap(loss(ofVariant:))
-        let frames = losses.map(\.percentOfFrames).reduce(0, max)
-        let pixels = losses.map(\.percentOfPixels).reduce(0, max)
+        let largestLoss = Self.text(
+            percentOfFrames: losses.map(\.percentOfFrames).reduce(0, max),
+            percentOfPixels: losses.map(\.percentOfPixels).reduce(0, max))
+        let summary = "the common protocol kept \(kept)"
+        guard let largestLoss else { return .changingAll(summary, brief: summary) }
+
         let brief =
-            "the common protocol kept \(kept); it dropped up to \(frames) % of a model's frames and \(pixels) % of its "
-            + "pixels, which can hide flicker"
-        let actualLosses = losses.filter { $0.percentOfFrames + $0.percentOfPixels > 0 }
-        let details = actualLosses.map { "\($0.model): \($0.percentOfFrames) % and \($0.percentOfPixels) %" }
-        return .changingAll(
-            details.isEmpty ? brief : "\(brief) (\(details.joined(separator: "; ")))", brief: brief)
+            "\(summary); of all videos of a model, it dropped up to \(largestLoss), which can hide flicker"
+        let details = losses.compactMap { loss in
+            Self.text(percentOfFrames: loss.percentOfFrames, percentOfPixels: loss.percentOfPixels).map {
+                "\(loss.model): \($0)"
+            }
+        }
+        return .changingAll("\(brief) (\(details.joined(separator: "; ")))", brief: brief)
+    }
+
+    /// Returns a text such as `67 % of the frames and 44 % of the pixels`, or nil if nothing was dropped.
+    private static func text(percentOfFrames: Int, percentOfPixels: Int) -> String? {
+        let parts = zip([percentOfFrames, percentOfPixels], ["frames", "pixels"]).compactMap {
+            percent, noun in
+            percent > 0 ? "\(percent) % of the \(noun)" : nil
+        }
+        return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
 
     private struct Loss {
