@@ -100,21 +100,23 @@ extension InputQuestion {
         /// Why the first answer that cannot be completed has failed.
         private(set) var failure: String?
         private(set) var hasStoppedEarly = false
-        private let mayStopEarly: Bool
         /// Every trial reads the whole folder again.
         private var remainingTrials = 30
 
         private static let mostFurtherQuestions = 2
 
-        /// - Parameter mayStopEarly: whether one working answer is enough for a very large folder.
+        /// - Parameter mayStopEarly: whether one working answer is enough for a very large folder. It is still combined with
+        ///   every answer to a further question.
         init(of answers: [Answer], with read: Reader, mayStopEarly: Bool = false) {
-            self.mayStopEarly = mayStopEarly
-            for answer in answers { add(answer, furtherQuestions: 0, read) }
+            for answer in answers {
+                hasStoppedEarly = mayStopEarly && !readings.isEmpty && ReadingCache.isExhausted
+                if hasStoppedEarly { break }
+                add(answer, furtherQuestions: 0, read)
+            }
         }
 
         private mutating func add(_ answer: Answer, furtherQuestions: Int, _ read: Reader) {
-            if mayStopEarly, !readings.isEmpty, ReadingCache.isExhausted { hasStoppedEarly = true }
-            guard remainingTrials > 0, !hasStoppedEarly else { return }
+            guard remainingTrials > 0 else { return }
             remainingTrials -= 1
             do {
                 readings.append(Reading(answer: answer, samples: try read(answer.changes)))

@@ -80,7 +80,7 @@ struct PromptSearch {
         return remaining.problem == question.problem
     }
 
-    /// Reads the test set without checking for unused lists. It is for a dataset, whose definition says what its files are.
+    /// Reads the test set without checking for unused lists.
     func testSet() throws -> TestSetFiles { try describedTestSet() ?? usual.get() }
 }
 

@@ -28,6 +28,13 @@ package struct TestSetFiles: Sendable {
             } catch TestSetError.question(let question) {
                 let tried = question.tried { changes in
                     let search = PromptSearch(at: changes.testSet ?? path, options: options.applying(changes))
+                    // The user's own pattern or manifest says which folders are meant. Otherwise the edition is chosen before
+                    // any unused list is proposed, because that list may belong to another edition.
+                    if PathKind(at: path) == .folder, let found = try? search.testSet(),
+                        let editions = Editions(among: found.samples)
+                    {
+                        throw TestSetError.question(editions.question(below: path))
+                    }
                     return try search.explainedTestSet().samples
                 }
                 throw TestSetError.question(tried)
