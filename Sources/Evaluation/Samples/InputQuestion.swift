@@ -204,6 +204,17 @@ extension [InputQuestion.Change] {
     }
 }
 
+extension TestSetError {
+    /// Returns the error without the options that it proposes. It is for readers that do not take these options or do not try
+    /// them, because untried advice may be wrong.
+    ///
+    /// - Parameter remedy: the advice that a question gives instead.
+    func replacingAnswers(with remedy: String?) -> TestSetError {
+        guard case .question(let question) = self else { return self }
+        return .question(InputQuestion(question.problem, answers: [], otherwise: remedy))
+    }
+}
+
 extension InputOptions {
     package func applying(_ changes: [InputQuestion.Change]) -> InputOptions {
         var options = self

@@ -211,6 +211,20 @@ struct I2VBenchTests {
         #expect(errorText { _ = try open(folder) }.contains("Pet/prompts.txt"))
     }
 
+    @Test func theAdviceOnAListIsOneThatADatasetTakes() throws {
+        let folder = try TemporaryFolder()
+        for name in ["cat", "dog"] { try folder.write(name, to: "videos/Pet/\(name).mp4") }
+        try folder.write("it sleeps\nit barks\n", to: "videos/Pet/prompts.txt")
+        let error = errorText { _ = try open(folder) }
+        #expect(!error.contains("--match"))
+        #expect(error.contains("--annotations"))
+
+        try folder.write("video,caption\ncat.mp4,it sleeps\ndog.mp4,it barks\n", to: "list.csv")
+        let testSet = try TestSetRegistry().testSet(
+            "i2v-bench", files: folder.path, annotations: folder.path + "/list.csv")
+        #expect(testSet.samples.map(\.prompt) == ["it sleeps", "it barks"])
+    }
+
     @Test func theCheckSpeaksOfLabelsAndStrangers() throws {
         let folder = try tree()
         try folder.write("video,category,caption\nlake.mp4,S-N,a lake\n", to: "annotation.csv")

@@ -12,6 +12,9 @@ extension FolderScan {
         var table: String?
         /// Whether it is another program's manifest, which is not reported.
         var isForeign = false
+
+        /// The text for a command that goes on without the file.
+        var note: String { error.replacingAnswers(with: "the file is not read as a manifest").description }
     }
 
     /// Adds the samples of the outermost manifests. A manifest describes its folder and those below.
@@ -117,12 +120,12 @@ extension FolderScan {
     mutating func tell(_ all: [Issue]) {
         let issues = all.filter { !$0.isForeign }
         let most = 3
-        for issue in issues.prefix(most) { counts.note(.routine("\(issue.error)")) }
+        for issue in issues.prefix(most) { counts.note(.routine(issue.note)) }
         if issues.count > most {
             counts.note(.routine("\(issues.count - most) more `metadata` files list no samples"))
         }
         let texts = Dictionary(
-            issues.map { ($0.folder, "\($0.error)") }, uniquingKeysWith: { first, _ in first })
+            issues.map { ($0.folder, $0.note) }, uniquingKeysWith: { first, _ in first })
         for index in samples.indices where samples[index].prompt == nil && samples[index].promptIssue == nil {
             let folders = FileTree.folders(around: tree.relative(samples[index].file ?? ""))
             samples[index].promptIssue = folders.reversed().lazy.compactMap { texts[$0] }.first

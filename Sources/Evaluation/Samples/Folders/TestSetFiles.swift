@@ -45,7 +45,12 @@ package struct TestSetFiles: Sendable {
     /// Reads the folder of a public dataset. It asks nothing about unused lists, since a dataset takes no options that could
     /// answer.
     package init(ofDatasetAt path: String, options: InputOptions) throws {
-        self = try PromptSearch(at: path, options: options).testSet()
+        do {
+            self = try PromptSearch(at: path, options: options).testSet()
+        } catch let error as TestSetError {
+            throw error.replacingAnswers(
+                with: "list the videos and their captions in a table, and name it with --annotations")
+        }
     }
 
     /// Reads the prompts that the options name, and those in the usual places.

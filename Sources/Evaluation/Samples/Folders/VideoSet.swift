@@ -124,7 +124,12 @@ package struct VideoSet: Sendable {
     /// - Parameter paths: as for the videos of one model, or patterns with fields.
     package init(references paths: [String]) throws {
         let plain = paths.filter { FieldPattern($0) == nil }
-        if plain.isEmpty { self.init() } else { try self.init(plain, for: .references) }
+        do {
+            self = try plain.isEmpty ? VideoSet() : VideoSet(plain, for: .references)
+        } catch let error as TestSetError {
+            // Neither `--column` nor `--exclude` applies to reference videos.
+            throw error.replacingAnswers(with: "correct the file, or give the videos themselves")
+        }
         for pattern in paths.compactMap(FieldPattern.init(_:)) { try add(references: pattern) }
         try requireUniqueIDs()
         samples.settleArrayRanges(of: \.video)

@@ -50,6 +50,24 @@ package struct VideoMatch: Sendable {
         _ words: [String], of samples: [Sample], by choice: SampleMatching.Choice?,
         patterns: InputOptions = InputOptions()
     ) throws {
+        do {
+            self = try VideoMatch(reading: words, of: samples, by: choice, patterns: patterns)
+        } catch TestSetError.question(let question) where !question.isTried {
+            let tried = question.tried(counting: "video") { changes in
+                var changed = patterns.applying(changes)
+                // `--column` applies to the test set, and not to the videos.
+                changed.columns = patterns.columns
+                return try VideoMatch(reading: words, of: samples, by: choice, patterns: changed)
+                    .matched.map(\.sample)
+            }
+            throw TestSetError.question(tried)
+        }
+    }
+
+    private init(
+        reading words: [String], of samples: [Sample], by choice: SampleMatching.Choice?,
+        patterns: InputOptions
+    ) throws {
         self.samples = samples
         let rule = choice.flatMap { Rule(rawValue: $0.rawValue) } ?? .automatic
         let given = InputSamples(by: choice, options: patterns)
@@ -134,7 +152,13 @@ package struct VideoMatch: Sendable {
     }
 
     private mutating func videos(listedIn file: String, of name: String) throws -> [Sample] {
-        let manifest = try Manifest(file: file, listsResults: true)
+        let manifest: Manifest
+        do {
+            manifest = try Manifest(file: file, listsResults: true)
+        } catch let error as TestSetError {
+            // `--column` applies to the test set, and not to imported videos.
+            throw error.replacingAnswers(with: "rename or delete the columns that are not meant")
+        }
         try manifest.requireVideos()
         if let first = try ManifestDocument(file: file).records().first,
             first.field(ManifestColumns.id + ManifestColumns.prompt + ManifestColumns.image) == nil

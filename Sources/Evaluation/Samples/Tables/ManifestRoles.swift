@@ -147,7 +147,7 @@ extension ManifestRoles {
             assign(.prompt, to: column)
             if let warning = column.warningAsPrompt { warnings.append("\(table.file): \(warning)") }
         } catch let error as TestSetError where !options.needsPrompts {
-            promptIssue = error.readableDescription
+            promptIssue = error.replacingAnswers(with: "choose one with --prompt-column").readableDescription
         }
     }
 

@@ -139,7 +139,7 @@ struct TableJoin {
             for sample in completed { described[sample.id] = [sample] }
             remarks.add(table.remarks)
         } catch let error as TestSetError where error.isAboutOneCell {
-            remarks.warnings.append("\(error.problem), so only the prompts are used")
+            remarks.warnings.append("\(error.replacingAnswers(with: nil)), so only the prompts are used")
         }
     }
 
@@ -195,10 +195,5 @@ extension TestSetError {
         case .question(let question): question.isAboutCategories
         default: false
         }
-    }
-
-    /// The error's text, without the suggested answers of a question, because those have not been checked.
-    fileprivate var problem: String {
-        if case .question(let question) = self { question.problem } else { description }
     }
 }
