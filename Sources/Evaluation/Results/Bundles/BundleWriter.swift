@@ -11,13 +11,17 @@ import Workers
 ///
 /// The reports and videos are already in the folder. This adds copies of the databases, and a list of the input files that the
 /// bundle does not include.
+///
+/// A bundle of one experiment has its database at `store.sqlite`. A bundle of several has `experiments/NAME/store.sqlite` for
+/// each. The folder may hold an earlier bundle, whose files are removed if this one does not need them.
 package struct BundleWriter {
     static let experimentsFolder = "experiments"
     private static let databaseName = "store.sqlite"
 
     private let results: [ExperimentResults]
     private let folder: URL
-    /// Whether each test set's report is in a subfolder. The folder cannot tell, because it may have those of an earlier bundle.
+    /// Whether each test set's report is in a subfolder. The caller must say so, because subfolders on disk may be left from an
+    /// earlier bundle.
     private let hasSubfolders: Bool
 
     package init(_ results: [ExperimentResults], to folder: URL, hasSubfolders: Bool) {
@@ -36,7 +40,10 @@ package struct BundleWriter {
         }
     }
 
-    /// The folder of each database. Reports of several experiments name their models after these.
+    /// The folder of each database, relative to the bundle. Reports of several experiments name their models after these folders.
+    ///
+    /// It is named like the results folder, such as `experiments/demo`. Equal names get the experiment's number (`demo-2`), and
+    /// names that are still equal get their position, too (`1-demo-2`).
     private var databaseFolders: [String] {
         guard results.count > 1 else { return ["."] }
         let names = results.map(\.folder.standardizedFileURL.lastPathComponent)
@@ -170,11 +177,18 @@ package struct BundleWriter {
             }.map(paths.path)
         }
 
-        // The command need not name these, as with `sweep .`, or with a table that lists clips.
-        let finished = stored.runVideos.filter { stored.plan.variants[$0.variantIndex].kind == .imported }
-        let files = stored.runVideos.compactMap(\.inputs?.sourcePath) + finished.compactMap(\.file?.path)
-        let unnamed = files.map(paths.path).filter { file in !inputs.contains { file.hasPrefix($0 + "/") } }
-        return inputs + unnamed.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }
+        // A command such as `sweep .` reads files that it does not name. For each of these, list the first component of its
+        // path: `clips/a.mp4` adds `clips`.
+        let importedVideos = stored.runVideos.filter {
+            stored.plan.variants[$0.variantIndex].kind == .imported
+        }
+        let files =
+            stored.runVideos.compactMap(\.inputs?.sourcePath) + importedVideos.compactMap(\.file?.path)
+        let unlistedFiles = files.map(paths.path).filter { file in
+            !inputs.contains { file.hasPrefix($0 + "/") }
+        }
+        return inputs
+            + unlistedFiles.map { String($0.prefix { $0 != "/" }) }.filter { !["", ".."].contains($0) }
     }
 }
 

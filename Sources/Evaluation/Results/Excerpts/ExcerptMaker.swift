@@ -4,6 +4,9 @@ import Reports
 import StoredWork
 
 /// Makes single tables and figures from the results of some test sets. `report` and the `paper` of a plan use it.
+///
+/// Such a table or figure is called an excerpt. `NameCatalog` first resolves the names in the request. The reports are then
+/// limited to the chosen test sets, variants and categories, and the excerpt is rendered in each requested format.
 package struct ExcerptMaker {
     /// The results of one test set, under the name that requests use for it.
     package struct TestSet {
@@ -27,7 +30,7 @@ package struct ExcerptMaker {
         }
     }
 
-    /// Whether a table or a chart that the experiment can have, but its results lack, is empty instead of an error.
+    /// If true, a table or chart that the plan allows but that has no values is written empty, instead of causing an error.
     package var allowsEmpty = false
     private let testSets: [TestSet]
     private let catalog: NameCatalog

@@ -70,8 +70,8 @@ package struct ExcerptRequest: Sendable {
     }
 
     package var possibleFormats: [OutputFormat] {
-        kind == .table
-            ? OutputFormat.ofTables : showsFrames ? OutputFormat.ofFrames : OutputFormat.ofCharts
+        if kind == .table { return OutputFormat.ofTables }
+        return showsFrames ? OutputFormat.ofFrames : OutputFormat.ofCharts
     }
 
     /// Sets the formats from their names.

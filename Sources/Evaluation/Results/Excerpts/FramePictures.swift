@@ -5,7 +5,7 @@ import Reports
 import Store
 import StoredWork
 
-/// Reads the input images and the frames of the qualitative figure.
+/// Reads the images of the figure `frames`, which shows the input image and some frames of each variant's video of a sample.
 final class FramePictures {
     private let joined: JoinedReport
     private(set) var warnings: [String] = []
@@ -25,9 +25,9 @@ final class FramePictures {
 
         // A report has copied only the input images that it shows.
         let videos = samples.flatMap(\.videos).compactMap(source.video)
-        let lacking = videos.filter { $0.inputHash != nil && source.input(of: $0) == nil }
-        if !lacking.isEmpty, let resolved = try joined.resolvePlan?() {
-            try source.copyInputs(of: lacking.map(\.key.sample), from: resolved)
+        let videosWithoutInputCopy = videos.filter { $0.inputHash != nil && source.input(of: $0) == nil }
+        if !videosWithoutInputCopy.isEmpty, let resolved = try joined.resolvePlan?() {
+            try source.copyInputs(of: videosWithoutInputCopy.map(\.key.sample), from: resolved)
         }
         return FrameFigure(
             results, samples: try samples.map { try pictures(of: $0, at: positions, source) },
@@ -67,7 +67,7 @@ final class FramePictures {
         }
         var titles = positions.map { position in
             let numbers = Set(present.map { position.number(inVideoOf: $0.file.frames) })
-            return numbers.count == 1 ? "Frame \(numbers.reduce(0, +))" : position.title
+            return numbers.count == 1 ? "Frame \(numbers[numbers.startIndex])" : position.title
         }
         var images = try videos.map { video in
             try video.map { try frames(of: $0, at: positions) } ?? positions.map { _ in nil }

@@ -7,6 +7,10 @@ import StoredWork
 
 // Applies the parts of a request that change how names are printed: new names, LaTeX forms, citations, and hidden factors and
 // levels.
+//
+// A factor is a setting that a sweep varies, such as `steps`, and a level is one of its values, such as `25`. In `--rename
+// NAME=TEXT`, the name may be that of a variant, model, factor, level, metric, test set or category. `things(named:)` finds out
+// which.
 extension NameCatalog {
     /// Something that has a name in a table.
     private enum Named {
@@ -42,14 +46,14 @@ extension NameCatalog {
     /// rows.
     func addLaTeX(of request: ExcerptRequest, to choice: inout Choice) throws {
         let newNames = try request.renamings.map { try read($0, option: "rename", example: "").value }
-        let given = newNames + request.quoted.map(\.name) + request.namesQuotedElsewhere
+        let extraNames = newNames + request.quoted.map(\.name) + request.namesQuotedElsewhere
         for entry in request.latexNames {
-            let form = try read(entry, option: "latex", example: "'guidance=$w$'", also: given)
+            let form = try read(entry, option: "latex", example: "'guidance=$w$'", also: extraNames)
             try ExcerptRequest.check(latex: form.value, of: "latex")
             for name in printedNames(of: form.name, in: &choice) { choice.latex.names[name] = form.value }
         }
         for entry in request.citations {
-            let citation = try read(entry, option: "cite", example: "SEINE=chen2023seine", also: given)
+            let citation = try read(entry, option: "cite", example: "SEINE=chen2023seine", also: extraNames)
             guard !citation.value.contains(where: { $0.isWhitespace || "{}\\%#~$".contains($0) }) else {
                 throw RunnerError.option(
                     "cite", expected: "a BibTeX key, or several with commas", found: citation.value,
@@ -195,7 +199,7 @@ extension NameCatalog {
     /// Splits an entry into a known name and its text. Both sides of `NAME=VALUE` may contain `=`, so the longest known name
     /// counts.
     private func read(
-        _ entry: ExcerptRequest.Renaming, option: String, example: String, also given: [String] = []
+        _ entry: ExcerptRequest.Renaming, option: String, example: String, also extraNames: [String] = []
     ) throws -> Assignment {
         var readings: [Assignment] = []
         switch entry {
@@ -211,15 +215,18 @@ extension NameCatalog {
                     advice: "For example: --\(option) \(example).")
             }
         }
-        // `steps=99=Ours` has an unknown level. It does not call the factor `99=Ours`.
+        // `steps=99=Ours` is meant to rename the level 99. If there is no such level, that must be an error, instead of renaming
+        // the factor `steps` to `99=Ours`.
         if readings.count > 1, let last = readings.last, factor(named: last.name) != nil, option == "rename" {
             readings.removeLast()
         }
 
         guard
-            let found = readings.first(where: { given.contains($0.name) || !things(named: $0.name).isEmpty })
+            let found = readings.first(where: {
+                extraNames.contains($0.name) || !things(named: $0.name).isEmpty
+            })
         else {
-            var known = variants.withShortTitles.map(\.title) + design.variants.map(\.model) + given
+            var known = variants.withShortTitles.map(\.title) + design.variants.map(\.model) + extraNames
             known += factors.flatMap { [$0.name] + $0.levels.map(\.name) }
             known += metrics.map(\.id) + testSets.map(\.name) + testSets.flatMap(\.categories)
             throw RunnerError.unknownName(

@@ -10,6 +10,9 @@ import StoredWork
 ///
 /// A catalog is built from reports, or from plans before they have run. The names are the same in both cases, so that mistakes
 /// are found early.
+///
+/// `resolve` turns the user's words into ids. For example, the metric `flicker` becomes `temporal_flickering`, and the name of a
+/// model becomes the ids of all its variants. `check` also makes sure that the requested table or figure can exist.
 package struct NameCatalog {
     /// The names that belong to one test set.
     package struct TestSet {
@@ -165,8 +168,8 @@ package struct NameCatalog {
             }
         }
 
-        let shown = zip(variants, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
-        if let repeated = shown.grouped(by: \.self).first(where: { $0.count > 1 }),
+        let shownTitles = zip(variants, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
+        if let repeated = shownTitles.grouped(by: \.self).first(where: { $0.count > 1 }),
             names.variants.values.contains(repeated[0])
         {
             throw RunnerError.option(
@@ -282,7 +285,8 @@ package struct NameCatalog {
             advice: "Choose it with --suite, or with `test_sets:` in a plan.")
     }
 
-    /// Splits a text at its commas, unless they are part of one name.
+    /// Splits a list of names at its commas. A name may contain commas itself, so the text is split only if a piece is a known
+    /// name, or if all pieces are words such as `typical` that stand for a sample.
     static func items(of text: String, where isName: (String) -> Bool) -> [String] {
         guard !isName(text) else { return [text] }
         // `cfg=7.5,steps=99` describes one variant, even if there is none.
@@ -291,9 +295,9 @@ package struct NameCatalog {
         }
         if Set(settings).count > 1 { return [text] }
         let pieces = text.split(separator: ",").map { String($0.drop { $0 == " " }) }
-        return pieces.contains(where: isName)
-            || pieces.allSatisfy { SampleChoice.Role(rawValue: $0) != nil } && !pieces.isEmpty
-            ? pieces : [text]
+        if pieces.contains(where: isName) { return pieces }
+        let areAllRoles = !pieces.isEmpty && pieces.allSatisfy { SampleChoice.Role(rawValue: $0) != nil }
+        return areAllRoles ? pieces : [text]
     }
 
     /// Turns lists of names into ids. A name that `lookUp` does not know is searched among `newNames`, whose keys are ids.
@@ -316,7 +320,7 @@ package struct NameCatalog {
 
     func variant(named name: String) -> String? {
         if let variant = variants.called(name) { return variant.id }
-        // The names of levels differ in signs that a spelling ignores, as in 1.5 and 15.
+        // The loose comparison below ignores punctuation, so it would confuse the levels 1.5 and 15.
         guard !name.contains(where: \.isNumber) else { return nil }
         return variants.withShortTitles.map(\.title).spelt(like: name).flatMap { variants.called($0)?.id }
     }

@@ -8,13 +8,16 @@ import StoredWork
 
 /// Prepares the shortening of paths for exports, from what the runs have recorded about their projects and inputs.
 extension ShortPaths {
-    /// Tells the inputs of all these runs apart, so that an export calls each of them by one name.
+    /// Collects the paths that some runs mention, so that an export can replace each full path with one short name.
+    ///
+    /// All runs are read together, so that a file has the same short name in all of them, and different files have different
+    /// names.
     package init(of runs: [ExperimentResults.Run]) throws {
         var projects: [String] = []
         var commands: [String] = []
         var values: [String] = []
         var usersTexts: [String] = []
-        var neighbours: [(name: String, path: String)] = []
+        var filesOutsideProject: [(name: String, path: String)] = []
         for run in runs {
             let plan = run.plan
             projects += plan.projectFolders(in: run.store)
@@ -28,13 +31,13 @@ extension ShortPaths {
 
             guard let project = ProjectFolder(of: plan, in: run.store) else { continue }
             for name in project.namedFiles(of: plan) where name.hasPrefix("../") {
-                neighbours += plan.projectFolders(in: run.store).map {
+                filesOutsideProject += plan.projectFolders(in: run.store).map {
                     (name, "\($0)/\(name)".standardizedPath)
                 }
             }
         }
         self.init(projects: projects, commands: commands, values: values, usersTexts: usersTexts)
-        for neighbour in neighbours { keep(relativeName: neighbour.name, of: neighbour.path) }
+        for file in filesOutsideProject { keep(relativeName: file.name, of: file.path) }
         tellApart(try runs.flatMap { try $0.store.inputPaths(run: $0.id) })
     }
 }

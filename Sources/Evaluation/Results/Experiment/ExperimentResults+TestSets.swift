@@ -12,13 +12,14 @@ extension [ExperimentResults] {
     private struct RunsOfTestSet {
         var name: String
         var samples: SampleIdentities
-        /// Positions of its experiments in the list. The first one names it.
+        /// The positions of its experiments in the list. If the test set needs a new name, the folder of the first one is used.
         var experiments: [Int]
     }
 
     /// Returns the same results, in which test sets that share only their name are called after their results folders.
     ///
-    /// For example, `x/test` and `y/test` are both `test`, and both may have a clip `001.mp4`.
+    /// For example, the unrelated folders `x/test` and `y/test` are both called `test`, and both may have a clip `001.mp4`. With
+    /// results in `runs/a` and `runs/b`, they become `test (a)` and `test (b)`.
     package func withNamesakesApart() throws -> [ExperimentResults] {
         guard count > 1 else { return self }
         var testSets: [RunsOfTestSet] = []
@@ -93,7 +94,7 @@ private struct SampleIdentities {
     private struct Key: Hashable {
         var id: String
         /// The hash of a file, its path, or the prompt of a sample without files.
-        var mark: String?
+        var fingerprint: String?
     }
 
     private var keys: Set<Key> = []
@@ -102,9 +103,9 @@ private struct SampleIdentities {
         for sample in try run.store.samples(run: run.id) {
             // Contents survive a move of the test set, and paths survive an edit of its files.
             let path = sample.image ?? sample.reference ?? sample.video
-            let marks = [sample.imageHash, sample.videoHash, path].compactMap(\.self)
-            for mark in marks { keys.insert(Key(id: sample.id, mark: mark)) }
-            if marks.isEmpty { keys.insert(Key(id: sample.id, mark: sample.prompt)) }
+            let fingerprints = [sample.imageHash, sample.videoHash, path].compactMap(\.self)
+            for fingerprint in fingerprints { keys.insert(Key(id: sample.id, fingerprint: fingerprint)) }
+            if fingerprints.isEmpty { keys.insert(Key(id: sample.id, fingerprint: sample.prompt)) }
         }
     }
 

@@ -6,6 +6,10 @@ import Store
 import StoredWork
 
 /// The test sets and runs of an experiment, or a single one of its runs. Every command reads results through this type.
+///
+/// An experiment is a plan or command as it was run, and it has one run for each test set. A results folder keeps all its
+/// experiments. The last one has its report in the folder itself, with a subfolder for each test set if there are several. The
+/// reports of earlier ones go below `history/`.
 package struct ExperimentResults: Sendable {
     /// One run, with its status and the folders of its report.
     package struct Run: Sendable {
@@ -54,7 +58,8 @@ package struct ExperimentResults: Sendable {
     package private(set) var experiment: ExperimentRecord?
     /// The test sets in the order of the plan. At least one has a run.
     package var testSets: [TestSet] = []
-    private let last: ExperimentRecord?
+    /// The last experiment of the results folder, which need not be the one that is read.
+    private let lastExperiment: ExperimentRecord?
 
     private static let history = "history"
 
@@ -63,7 +68,7 @@ package struct ExperimentResults: Sendable {
         self.store = store
         self.folder = folder
         // A database that several results folders share may lie in none of them.
-        last = try store.lastExperiment(in: folder) ?? store.lastExperiment()
+        lastExperiment = try store.lastExperiment(in: folder) ?? store.lastExperiment()
     }
 
     /// Reads an experiment from a database.
@@ -89,7 +94,8 @@ package struct ExperimentResults: Sendable {
     }
 
     private mutating func read(_ experiment: ExperimentRecord?) throws {
-        guard let experiment = experiment ?? last, experiment.testSets.contains(where: { $0.run != nil })
+        guard let experiment = experiment ?? lastExperiment,
+            experiment.testSets.contains(where: { $0.run != nil })
         else {
             throw RunnerError.option(
                 "run", expected: "a database that contains a run", found: store.path,
@@ -130,24 +136,25 @@ package struct ExperimentResults: Sendable {
         else {
             return nil
         }
-        let entry = last?.testSets.first { $0.name == name && $0.run != nil }
+        let entry = lastExperiment?.testSets.first { $0.name == name && $0.run != nil }
         let run = try (entry?.run ?? known[name]).map { try self.run($0, status: entry?.status ?? .outdated) }
         testSets = [TestSet(name: name, run: run)]
     }
 
     private func run(_ id: Int64, status: TestSetStatus?) throws -> Run {
-        let statusToday = last?.status(of: id)
+        let statusToday = lastExperiment?.status(of: id)
         let record = try store.run(id)
         let plan = try record.decodedPlan()
         let name = plan.invocation.reportFolder
-        let usual = Self.folder(ofTestSet: name, among: last?.testSets.count ?? 1, in: folder)
+        let currentReportFolder = Self.folder(
+            ofTestSet: name, among: lastExperiment?.testSets.count ?? 1, in: folder)
         let hasEnded = [.finished, .partial].contains(record.state)
         return Run(
             store: store, id: id, record: record, plan: plan, name: plan.testSetName,
             isOfSweep: plan.invocation.reportFolder != nil,
             status: status ?? (hasEnded ? .current : .unfinished), statusToday: statusToday,
             home: Self.home(ofTestSet: name, in: folder),
-            destination: statusToday != nil ? usual : Self.folder(ofEarlierRun: id, in: folder))
+            destination: statusToday != nil ? currentReportFolder : Self.folder(ofEarlierRun: id, in: folder))
     }
 
     /// Returns the folder for the report of a test set.
@@ -187,13 +194,13 @@ extension ExperimentResults {
 
     package var isSweep: Bool { experiment?.isSweep == true }
     package var isOneTestSetOfSweep: Bool { experiment == nil && runs[0].isOfSweep }
-    package var isLastExperiment: Bool { experiment != nil && experiment?.id == last?.id }
+    package var isLastExperiment: Bool { experiment != nil && experiment?.id == lastExperiment?.id }
 
     /// The run that represents a sweep where only one run can be named. It belongs to the test set that the last command ended
     /// with.
     package var leadingRun: Run {
-        let worked = testSets[...(experiment?.lastTestSet ?? 0)].compactMap(\.run)
-        return worked.last { $0.status != .outdated } ?? runs[0]
+        let runsUpToLastTestSet = testSets[...(experiment?.lastTestSet ?? 0)].compactMap(\.run)
+        return runsUpToLastTestSet.last { $0.status != .outdated } ?? runs[0]
     }
 
     /// The folder of the experiment's report.

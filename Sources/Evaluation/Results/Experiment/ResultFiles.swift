@@ -11,11 +11,14 @@ import StoredWork
 ///
 /// Each report's folder records a subject: a text that identifies the results that the report shows. A report whose subject no
 /// longer matches is superseded, and is removed or written again.
+///
+/// A command uses this class in three steps. Before the work, `retire` replaces superseded reports with a page that says “No
+/// report yet”. After each test set, `write` writes its report. At the end, `writeOverview` writes the page for all test sets.
 package final class ResultFiles {
     private typealias Group = ReportFolder.Group
 
     private let store: Store
-    private let home: URL
+    private let resultsFolder: URL
     private let withPublished: Bool
     /// If false, superseded reports are only removed, and `i2vbench report` writes the new ones.
     private let writesReports: Bool
@@ -25,7 +28,7 @@ package final class ResultFiles {
     /// The pages that this command has built, by their subjects.
     private var pages: [String: ReportPages] = [:]
     /// The experiment as it was when superseded reports were last removed.
-    private var retiredFor: ExperimentRecord?
+    private var experimentAtLastRetire: ExperimentRecord?
 
     private static let tableMark =
         "Outdated: the experiment of this folder has changed since this table was written."
@@ -36,11 +39,11 @@ package final class ResultFiles {
     ])
 
     package init(
-        of store: Store, in home: URL, withPublished: Bool = false, writesReports: Bool = true,
+        of store: Store, in resultsFolder: URL, withPublished: Bool = false, writesReports: Bool = true,
         note: @escaping (Note) -> Void = { _ in }
     ) {
         self.store = store
-        self.home = home
+        self.resultsFolder = resultsFolder
         self.withPublished = withPublished
         self.writesReports = writesReports
         self.note = note
@@ -79,16 +82,20 @@ package final class ResultFiles {
     /// - Parameter pending: the test sets whose reports the command will write when their work is done.
     package func retire(pending: [String?]) throws {
         // This method is called before each test set and reads the reports of all, so it returns early if nothing has changed.
-        let last = try store.lastExperiment(in: home)
-        if let retiredFor, retiredFor.id == last?.id, retiredFor.testSets == last?.testSets { return }
-        retiredFor = last
+        let last = try store.lastExperiment(in: resultsFolder)
+        if let experimentAtLastRetire, experimentAtLastRetire.id == last?.id,
+            experimentAtLastRetire.testSets == last?.testSets
+        {
+            return
+        }
+        experimentAtLastRetire = last
 
-        let results = try ExperimentResults(in: store.withoutSecrets(), folder: home)
+        let results = try ExperimentResults(in: store.withoutSecrets(), folder: resultsFolder)
         let hasSubfolders = results.testSets.count > 1
         // These reports are renewed first, because they may take their pictures from the folders that are cleared next.
         for run in results.runs where hasSubfolders && !pending.contains(run.name) { try renew(run) }
         try removeLeftovers(beside: results)
-        if hasSubfolders { try retire(home, unless: subject(of: results), results.statusText) }
+        if hasSubfolders { try retire(resultsFolder, unless: subject(of: results), results.statusText) }
 
         for run in results.runs where !hasSubfolders || pending.contains(run.name) {
             let subject = try run.status == .current ? subject(of: run) : nil
@@ -102,20 +109,20 @@ package final class ResultFiles {
         let current = results.runs.map { SweepDocument.folder(ofTestSet: $0.name) }
         let known = try store.lastRunsOfTestSets().keys.flatMap(ExperimentResults.subfolders)
         for name in Set(known).subtracting(hasSubfolders ? current : []) {
-            let folder = home.appendingPathComponent(name, isDirectory: true)
+            let folder = resultsFolder.appendingPathComponent(name, isDirectory: true)
             // It may have become the results folder of another command.
             guard !FileManager.default.fileExists(atPath: folder.path + "/store.sqlite"),
                 ReportFolder(folder).hasReport
             else { continue }
             try remove(Set(Group.allCases), from: folder)
             // Earlier experiments still need their input images.
-            try ReportFolder.moveMedia(from: folder, to: home)
+            try ReportFolder.moveMedia(from: folder, to: resultsFolder)
             rmdir(folder.path)
         }
         guard hasSubfolders else { return }
         try remove(
             Set(Group.allCases).subtracting(SweepDocument.groups).subtracting([.paperTables, .plan]),
-            from: home)
+            from: resultsFolder)
     }
 
     private func remove(_ groups: Set<Group>, from url: URL) throws {
@@ -242,12 +249,14 @@ package final class ResultFiles {
         let subject = try self.subject(of: results)
         if writesReports {
             try ReportFolder.update(
-                home, replacing: SweepDocument.groups, subject: subject, note: note
+                resultsFolder, replacing: SweepDocument.groups, subject: subject, note: note
             ) {
                 try document.write(to: $0)
             }
-        } else if ReportFolder(home).subject != subject || results.runs.contains(where: Self.isPostponed) {
-            try withdrawReport(in: home, subject: subject, leaving: nil)
+        } else if ReportFolder(resultsFolder).subject != subject
+            || results.runs.contains(where: Self.isPostponed)
+        {
+            try withdrawReport(in: resultsFolder, subject: subject, leaving: nil)
         }
         return reports
     }

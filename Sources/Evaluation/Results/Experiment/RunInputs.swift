@@ -9,6 +9,10 @@ import StoredWork
 import Workers
 
 /// The plan and the inputs of a run, to tell what has changed since another one.
+///
+/// `changes(since:)` compares the variants, samples, metrics and options of two runs. It describes each difference in a short
+/// text, such as `metrics added: fvd` or `steps 25 → 50`. Variants are matched by id, and then by their model and settings, so
+/// that a renamed variant does not look like a new one.
 package struct RunInputs {
     /// Identifies a video within a run.
     private struct Video: Hashable {
@@ -65,7 +69,10 @@ package struct RunInputs {
         }
     }
 
-    /// Returns these inputs without what `part` lacks only because it selects some of the metrics or variants.
+    /// Prepares a comparison with `part`, a run that repeats only some of this run's metrics or variants.
+    ///
+    /// Returns a copy without the other metrics and variants, and without the samples and settings that only those need.
+    /// Otherwise they would all be reported as changes.
     package func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
         var inputs = self
         if selectsVariants {
@@ -174,11 +181,11 @@ extension RunInputs {
             pair { $0.kind == .generated && $0.generator?.id == $1.generator?.id }
         }
 
-        // A change that several variants share is said once.
+        // A change that several variants share is listed once. It names them unless it concerns all compared variants.
         let generated = pairs.filter { $0.new.kind == .generated }
-        let found = generated.map { generatorChanges(in: $0, since: old) }
-        var changes = found.flatMap(\.self).uniqued().map { change in
-            let names = zip(generated, found).filter { $1.contains(change) }.map(\.0.new.id)
+        let changesOfEachPair = generated.map { generatorChanges(in: $0, since: old) }
+        var changes = changesOfEachPair.flatMap(\.self).uniqued().map { change in
+            let names = zip(generated, changesOfEachPair).filter { $1.contains(change) }.map(\.0.new.id)
             guard names.count < generated.count(where: \.new.competes) else { return change }
             return RunChange(change.kind, "\(change.text) in \(RunWarnings.listed(names))")
         }
@@ -232,23 +239,24 @@ extension RunInputs {
         guard old != new else { return [] }
         let name = String(key.trimmingPrefix("option "))
         // An option that names a file is identified by the file's contents.
-        let areFiles = [old, new].map { $0?.hasPrefix("sha256:") == true }
-        guard areFiles.contains(true) else { return change(.settings, name, old, new) }
+        let wasFile = old?.hasPrefix("sha256:") == true
+        let isFile = new?.hasPrefix("sha256:") == true
+        guard wasFile || isFile else { return change(.settings, name, old, new) }
 
-        // A setting without an origin was read from the key, and has no path.
-        let given = pair.old.settings?.filter { $0.origin != nil } ?? []
-        let oldFile = (given.value(of: name) ?? (areFiles[0] ? nil : old)).map(\.fileName)
-        let newFile = (pair.new.settings?.value(of: name) ?? (areFiles[1] ? nil : new)).map(\.fileName)
+        // Find the file names. Only settings that the user gave, which have an origin, record a path; the others hold the hash.
+        let oldGivenSettings = pair.old.settings?.filter { $0.origin != nil } ?? []
+        let oldFile = (oldGivenSettings.value(of: name) ?? (wasFile ? nil : old)).map(\.fileName)
+        let newFile = (pair.new.settings?.value(of: name) ?? (isFile ? nil : new)).map(\.fileName)
         if oldFile != nil, oldFile != newFile { return change(.weights, name, oldFile, newFile) }
         // Before the format `11-keys`, only the path was recorded.
-        guard areFiles[0] || !given.isEmpty else { return [] }
+        guard wasFile || !oldGivenSettings.isEmpty else { return [] }
         // Earlier versions had a hash for a folder too. Now its files are named.
-        if !areFiles[1], let path = pair.new.settings?.value(of: name), PathKind(at: path) == .folder {
+        if !isFile, let path = pair.new.settings?.value(of: name), PathKind(at: path) == .folder {
             return []
         }
         return [
             RunChange(
-                .weights, "\(newFile ?? "the file") (\(name)) \(areFiles[1] ? "has changed" : "is missing")")
+                .weights, "\(newFile ?? "the file") (\(name)) \(isFile ? "has changed" : "is missing")")
         ]
     }
 

@@ -7,6 +7,10 @@ import StoredWork
 import Synchronization
 
 /// Draws a report's contact sheets: images with the input and four frames of a few videos, for a visual check of the numbers.
+///
+/// There are three kinds. One shows the first samples of each category, as the first variant made them. Another shows a few
+/// samples as every variant made them. A sweep over FrameInit's two settings gets grids of their values in place of the second
+/// kind. Each file is named after a hash of what it shows, so an existing one is not drawn again.
 struct ContactSheets {
     /// The videos and input images of a single run.
     let source: PictureSource
@@ -68,6 +72,7 @@ struct ContactSheets {
         return "\(name) (\(weights))"
     }
 
+    /// The finished videos of each variant's first seed.
     var finished: [RunVideo] {
         report.runVideos.filter { $0.status == .finished && $0.seed == report.seed(of: $0.variantIndex) }
     }
@@ -75,14 +80,15 @@ struct ContactSheets {
     /// The first samples of every category, as the first variant made them.
     private func bySample() -> [RunVideo] {
         let videos = finished.filter { $0.variantIndex == 0 }
-        let groups = Dictionary(grouping: videos) { report.key($0).category }
-        let each = max(1, min(ShownFrames.categoryLimit, ShownFrames.rowLimit / max(1, groups.count)))
-        var taken: [String: Int] = [:]
+        let videosByCategory = Dictionary(grouping: videos) { report.key($0).category }
+        let limitPerCategory = max(
+            1, min(ShownFrames.categoryLimit, ShownFrames.rowLimit / max(1, videosByCategory.count)))
+        var countsByCategory: [String: Int] = [:]
         return Array(
             videos.filter { video in
                 let category = report.key(video).category
-                taken[category, default: 0] += 1
-                return taken[category, default: 0] <= each
+                countsByCategory[category, default: 0] += 1
+                return countsByCategory[category, default: 0] <= limitPerCategory
             }.prefix(ShownFrames.rowLimit))
     }
 

@@ -10,6 +10,9 @@ import StoredWork
 
 /// The files behind a run's gallery: videos as they lie on disk, input images, and copies of videos that browsers do
 /// not play.
+///
+/// The gallery is the part of `report.html` that plays the videos. It normally links to the original files, or to MP4 copies
+/// called previews. In a bundle, which is a report that is sent to somebody else, all files are copied into the report's folder.
 struct GalleryFiles {
     let report: StoredRun
     let source: PictureSource
@@ -122,8 +125,8 @@ struct GalleryFiles {
         }
     }
 
-    /// Returns the name for a video's copy. A bundle of a damaged folder may have another video under the usual name. That file
-    /// is neither shown nor replaced, and the copy is named after the full hash.
+    /// Returns the name for a video's copy, which normally has the first 16 digits of its hash. If a file with other contents has
+    /// that name already, as after a bundle of damaged results, the name gets the full hash instead.
     private static func freeCopyName(of file: VideoFile, in folder: URL) -> String {
         let name = copyName(of: file)
         guard let found = try? FileHash.of(folder.appendingPathComponent(name).path), found != file.sha256
@@ -135,7 +138,8 @@ struct GalleryFiles {
     private func bundled(_ original: URL, as name: String) throws -> URL {
         let copy = folder.appendingPathComponent(name)
         let isLink = (try? FileManager.default.destinationOfSymbolicLink(atPath: copy.path)) != nil
-        guard !exists(copy) || isLink, exists(original), copy != original else {
+        let needsCopy = !exists(copy) || isLink
+        guard needsCopy, exists(original), copy != original else {
             return exists(copy) ? copy : original
         }
         for file in try Self.files(of: original) { try source.journal?.announce(name + file) }

@@ -58,7 +58,7 @@ struct PictureSource {
 
     static let digestLength = 12
 
-    /// The part of a picture's name that follows from what it shows.
+    /// Returns a short hash of the texts that describe what a picture shows. It becomes part of the picture's file name.
     static func digest(_ contents: [String]) -> Substring {
         SHA256.hex(of: contents.joined(separator: "\n").utf8).prefix(digestLength)
     }
@@ -97,7 +97,8 @@ extension PictureSource {
         return ShownInput(path: path, window: windows.count == 1 ? windows.first : nil)
     }
 
-    /// The prefixes that the names of the report's copies of images and videos can have.
+    /// The first 12 characters of every file name that a copy of one of the report's images or videos can have. A bundle removes
+    /// the copies that begin otherwise.
     var mediaNames: Set<Substring> {
         var names: [String?] = []
         for video in videos.values {

@@ -30,7 +30,7 @@ package struct PreviewFiles {
     /// The samples in `preferred` come first, and the others follow in the run's order.
     init(of run: StoredRun, from source: PictureSource, budget: PreviewBudget, preferred: [String]) {
         self.source = source
-        // An earlier preview also stands for a file that is gone, whose codec is unknown by now.
+        // A video that has a preview keeps it. Its original may be gone, so that we cannot tell whether browsers would play it.
         let needed = run.runVideos.map(run.key).compactMap(source.video).filter { video in
             video.crop != nil || source.find(Self.name(of: video)) != nil || !video.isPlayable
         }

@@ -10,6 +10,9 @@ import Store
 import StoredWork
 
 /// A video as it was scored: the file with the stored hash, after any crop and reduction.
+///
+/// Pictures in a report read their frames through this type. A reduction brings the videos of all models to a common size, length
+/// and frame rate, so scored frame 3 may be frame 6 of the file.
 struct ShownVideo: Sendable {
     let key: ReportContent.VideoKey
     let path: String
@@ -99,16 +102,17 @@ extension ShownVideo {
 
     /// The `moov` box, which describes the streams. Each box begins with its size and its name.
     private var movieHeader: Data? {
-        guard var rest = try? Data(contentsOf: URL(fileURLWithPath: path), options: .alwaysMapped) else {
+        guard var remainingBoxes = try? Data(contentsOf: URL(fileURLWithPath: path), options: .alwaysMapped)
+        else {
             return nil
         }
         func number(_ bytes: Data) -> Int { bytes.reduce(0) { $0 << 8 | Int($1) } }
         while true {
-            var size = number(rest.prefix(4))
-            if size == 1 { size = number(rest.dropFirst(8).prefix(8)) }
-            guard size >= 8, size <= rest.count else { return Data() }
-            if rest.dropFirst(4).starts(with: "moov".utf8) { return rest.prefix(size) }
-            rest = rest.dropFirst(size)
+            var size = number(remainingBoxes.prefix(4))
+            if size == 1 { size = number(remainingBoxes.dropFirst(8).prefix(8)) }
+            guard size >= 8, size <= remainingBoxes.count else { return Data() }
+            if remainingBoxes.dropFirst(4).starts(with: "moov".utf8) { return remainingBoxes.prefix(size) }
+            remainingBoxes = remainingBoxes.dropFirst(size)
         }
     }
 }
@@ -116,53 +120,4 @@ extension ShownVideo {
 extension VideoFile {
     var ending: String { (path as NSString).pathExtension.lowercased() }
     var hasWebEnding: Bool { ["mp4", "m4v", "webm", "gif", "webp", "apng", "png"].contains(ending) }
-}
-
-/// An input image as a report shows it. On a test set of videos, it is cropped like the sample's reference clip.
-struct ShownInput: Sendable {
-    /// The part of the reference video that a model was shown, and the size that it was scaled to.
-    struct Window: Hashable {
-        var reference: ReferenceWindow
-        /// The size of the reference video after the user's crop. `size` is that of the clip.
-        var realSize: ReferenceWindow.Size
-        var size: ReferenceWindow.Size
-
-        /// Returns nil if the sample has no reference video, or if it is unknown how the image was fitted to the model's size.
-        init?(of video: RunVideo, in run: StoredRun, size: ReferenceWindow.Size) {
-            guard let cuts = run.plan.hashed.cuts,
-                let real = cuts.sources[run.ownNames[video.sample] ?? video.sample]?.header,
-                let fit = run.referenceClips?.models[video.variantIndex].fit
-                    ?? cuts.rules[video.variantIndex].fit
-            else { return nil }
-            reference = ReferenceWindow(crop: cuts.crop, fit: fit)
-            realSize = real.size
-            self.size = size
-        }
-    }
-
-    /// The path of the copy of the whole image, which is named after its hash.
-    let path: String
-    let window: Window?
-
-    /// A file name that identifies its pixels.
-    var name: String {
-        let whole = (path as NSString).lastPathComponent
-        guard let window else { return whole }
-        let parts = [
-            whole, window.reference.fit.rawValue, window.reference.crop?.description ?? "", "\(window.size)",
-        ]
-        return "\(PictureSource.digest(parts)).png"
-    }
-
-    func image() throws -> RGBImage {
-        var image = try MediaDecoder().image(at: path)
-        guard let window else { return image }
-        // A manifest's image need not be a frame of the real video, for which the crop is meant.
-        if let part = try? image.cropped(to: window.reference.crop, of: path),
-            .init(of: part) == window.realSize
-        {
-            image = part
-        }
-        return window.reference.fit.frame(image, size: window.size)
-    }
 }

@@ -19,7 +19,8 @@ extension JoinedReport {
     }
 }
 
-/// Draws the animated picture of a report's first page.
+/// Draws the animated GIF of a report's first page: a grid in which some videos play side by side, with their input images and
+/// prompts. `SideBySide` says which video goes into which cell.
 struct SideBySidePicture {
     /// The image and the prompt that the videos of a sample were made from.
     private struct Input {

@@ -11,6 +11,10 @@ import StoredWork
 import Workers
 
 /// Traces numbers of a run back to their videos, weights and code.
+///
+/// This is the work of `i2vbench explain`. It finds the videos behind the number, computes the number again from their stored
+/// scores or features, and says whether the two agree. A “set” is all videos of one variant, for which a distribution metric such
+/// as FVD gives a single value.
 public struct CellExplainer {
     private let run: StoredRun
     private let report: Report
@@ -66,14 +70,14 @@ public struct CellExplainer {
             return .measured(
                 try explanation(
                     variantID, metric, address: name, category: category,
-                    isCommon: common?.limits(variantID) == true,
+                    isLimitedToCommonSamples: common?.limits(variantID) == true,
                     videos))
         case .video(let variantID, let metric, let sample, let seed):
             let videos = try videos(variantID, metric, checksFiles) { $0.sample == sample && $0.seed == seed }
             let seedText = seed.map { "/\($0)" } ?? ""
             var result = try explanation(
                 variantID, metric, address: "videos:\(variantID)/\(metric)/\(sample)\(seedText)",
-                single: true,
+                isSingleVideo: true,
                 videos)
             let timeline = report.content.timelines.first {
                 $0.video.variantID == variantID && $0.video.sample == sample && $0.video.seed == seed
@@ -89,7 +93,7 @@ public struct CellExplainer {
 
     private func explanation(
         _ variantID: String, _ metric: String, address: String, category: String? = nil,
-        isCommon: Bool = false, single: Bool = false, _ videos: [CellExplanation.Video]
+        isLimitedToCommonSamples: Bool = false, isSingleVideo: Bool = false, _ videos: [CellExplanation.Video]
     ) throws -> CellExplanation {
         guard let info = report.content.metrics.first(where: { $0.id == metric }) else {
             preconditionFailure("an address names metrics of its report")
@@ -100,17 +104,17 @@ public struct CellExplainer {
         let values = videos.sorted {
             ($0.sample, $0.category, $0.seed ?? 0) < ($1.sample, $1.category, $1.seed ?? 0)
         }.compactMap(\.value)
-        let value = single ? values.first : group?.summary.mean
-        let again =
-            single
+        let value = isSingleVideo ? values.first : group?.summary.mean
+        let recomputed =
+            isSingleVideo
             ? nil
-            : try againOnSharedVideos(variantID, metric)
-                ?? self.again(variantID, metric, isSet: isSet && category == nil, values)
+            : try recomputeOnSharedVideos(variantID, metric)
+                ?? recompute(variantID, metric, isSet: isSet && category == nil, values)
         func printed(_ value: Double?) -> String {
             NumberFormat.fixed(value, decimals: info.decimals, scale: info.scale)
         }
         let rule: String
-        if single {
+        if isSingleVideo {
             rule = "the metric of one video"
         } else if isSet {
             rule = "one value for the set of \(CountText.text(group?.summary.count ?? 0, "video"))"
@@ -120,17 +124,22 @@ public struct CellExplainer {
             }
             rule =
                 "mean over \(values.count) of \(CountText.text(videos.count, "video"))"
-                + (isCommon ? " of samples that all ranked models have" : "") + (interval ?? "")
+                + (isLimitedToCommonSamples ? " of samples that all ranked models have" : "")
+                + (interval ?? "")
         }
         let source = info.carriedFrom.map { ", computed by \($0)" } ?? ""
         var agreement: CellExplanation.Agreement?
-        if let value, let again = again?.value {
-            agreement = value == again ? .identical : printed(value) == printed(again) ? .printed : .differs
+        if let value, let recomputed = recomputed?.value {
+            if value == recomputed {
+                agreement = .identical
+            } else {
+                agreement = printed(value) == printed(recomputed) ? .printed : .differs
+            }
         }
         return CellExplanation(
             address: address, value: value, printed: printed(value), rule: rule + source,
-            recomputed: again?.value,
-            recomputation: again?.text, agreement: agreement, metric: try self.metric(metric),
+            recomputed: recomputed?.value,
+            recomputation: recomputed?.text, agreement: agreement, metric: try self.metric(metric),
             generator: try generator(variantID, of: videos), testSet: testSet,
             code: code(variantID, metric),
             videos: videos)
@@ -138,7 +147,7 @@ public struct CellExplainer {
 
     /// Recomputes a distribution metric on the videos that all ranked models have. Returns nil unless the report shows it for
     /// fewer videos than the model has.
-    private func againOnSharedVideos(_ variantID: String, _ metric: String) throws -> (
+    private func recomputeOnSharedVideos(_ variantID: String, _ metric: String) throws -> (
         value: Double?, text: String
     )? {
         guard let shown = report.content.set(variantID, metric) else { return nil }
@@ -155,7 +164,7 @@ public struct CellExplainer {
     }
 
     /// Recomputes a mean or the value of a set. The text says what it was computed from, or why that is not possible.
-    private func again(
+    private func recompute(
         _ variantID: String, _ metric: String, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
         guard isSet, let row = run.plan.variants.firstIndex(where: { $0.id == variantID }) else {
@@ -226,7 +235,8 @@ extension CellExplainer {
             hash: try variant.generatorHash(arithmetic: run.plan.arithmetic),
             settings: generator.settings,
             weights: generator.weights.map { Self.weights(generator.id, $0) },
-            code: variant.kind == .generated ? try makers(of: videos) : nil, files: try files(of: label))
+            code: variant.kind == .generated ? try generatingVersions(of: videos) : nil,
+            files: try files(of: label))
     }
 
     /// Returns the source files of a custom model. A file is listed with each version that was declared harmless.
@@ -240,10 +250,11 @@ extension CellExplainer {
     }
 
     /// Returns the versions of the program that generated the videos.
-    private func makers(of videos: [CellExplanation.Video]) throws -> String {
-        let (makers, files) = (try run.store.makers(run: run.record.id), Set(videos.map(\.sha256)))
+    private func generatingVersions(of videos: [CellExplanation.Video]) throws -> String {
+        let enginesByVideo = try run.store.makers(run: run.record.id)
+        let files = Set(videos.map(\.sha256))
         return run.runVideos.filter { $0.file.map { files.contains($0.sha256) } == true }
-            .compactMap { makers[$0.id] }.codes(orElse: run.record.codeVersion)
+            .compactMap { enginesByVideo[$0.id] }.codes(orElse: run.record.codeVersion)
     }
 
     private static func weights(_ network: String, _ weights: WeightIdentity, version: Int? = nil)

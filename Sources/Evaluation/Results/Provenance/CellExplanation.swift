@@ -197,7 +197,9 @@ public struct PublishedCell: Sendable, Codable, Equatable {
         guard let table = results.table(id) else {
             throw RunnerError.unknownName(kind: "published table", id, results.tables.map(\.id))
         }
-        (self.table, self.row, self.column) = (id, row, column)
+        self.table = id
+        self.row = row
+        self.column = column
         let decimals = table.columns.first { $0.id == column }?.decimals ?? 2
         printed =
             table.value(column, of: row).map { NumberFormat.fixed($0, decimals: decimals) }

@@ -8,7 +8,10 @@ import Store
 import StoredWork
 import Tensor
 
-/// Repeats a run: the same command with another output folder.
+/// Builds the command with which `i2vbench reproduce` repeats a run: the recorded command, with another results folder.
+///
+/// Options are added where today's defaults would give other numbers, such as the precision or the version of the test set.
+/// Differences that no option can undo, such as another machine, are listed in `notices`.
 package struct Reproduction: Sendable {
     package let run: Int64
     package let plan: RunPlan
@@ -30,7 +33,8 @@ package struct Reproduction: Sendable {
     ) throws {
         let record = try store.run(run)
         plan = try record.decodedPlan()
-        (self.run, planHash) = (run, record.planHash)
+        self.run = run
+        planHash = record.planHash
         self.store = store
         project = ProjectFolder(of: plan, in: store)
         var notices: [String] = []
@@ -141,7 +145,7 @@ package struct Reproduction: Sendable {
         }
         // A table is imported whole.
         if name == "import-scores" { return command }
-        // Where a run has stopped depends on all its models, and on the metrics that it waited for.
+        // A run that stopped early needs the metrics of its stopping rule and all its models, or it would stop at another sample.
         if let metrics {
             // Naming a default metric that no sample can have would be an error.
             let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
@@ -150,18 +154,18 @@ package struct Reproduction: Sendable {
             let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
             command.set("--metrics", to: names.joined(separator: ","))
         }
-        // Features of scored videos would be taken from the run itself.
+        // Without `--recompute`, the command would reuse the features of the original run, and so check nothing.
         if name == "score" {
             command.remove("--recompute")
             command.options.append(.init("--recompute"))
             return command
         }
-        // A sweep has other names for the points of a stored grid.
+        // `--row` cannot select a point of a stored grid of settings, because a sweep gives those points other names.
         let canSelectRow = plan.hashed.stopping == nil && !plan.variants.contains(where: \.isGridPoint)
         if let row, canSelectRow, plan.variants.count(where: { $0.kind != .reference }) > 1 {
             command.set("--row", to: row)
         }
-        if let models = command.value(of: "--model"), case let found = following(models, to: home),
+        if let models = command.value(of: "--model"), case let found = modelsAfterMove(models, to: home),
             found != models
         {
             command.set("--model", to: found)
@@ -187,112 +191,12 @@ package struct Reproduction: Sendable {
     }
 
     /// The list of models, with the files of imported ones that have moved with the results folder.
-    private func following(_ models: String, to home: String) -> String {
+    private func modelsAfterMove(_ models: String, to home: String) -> String {
         let base = directory.map { URL(fileURLWithPath: $0, isDirectory: true) }
         return models.components(separatedBy: ",").map { model in
             let moved = "\(home)/systems/\(model.fileName)"
             let isGone = PathKind(at: URL(fileURLWithPath: model, relativeTo: base).path) == nil
             return isGone && model.hasSuffix(".json") && PathKind(at: moved) == .file ? moved : model
         }.joined(separator: ",")
-    }
-}
-
-/// Compares a repeated run with the original, number by number.
-public struct ReproductionCheck: Sendable, Codable, Equatable {
-    /// A number that was not reproduced.
-    public struct Difference: Sendable, Codable, Equatable {
-        package var variantID: String
-        public var metric: String
-        /// The video's sample. It is nil for the value of a distribution metric.
-        public var sample: String?
-        public var seed: UInt64?
-        public var expected: Double
-        /// The value of the new run. It is nil if that run has none.
-        public var found: Double?
-
-        private enum CodingKeys: String, CodingKey {
-            case variantID = "variant", metric, sample, seed, expected, found
-        }
-    }
-
-    /// How many numbers of the earlier run were compared.
-    public var values: Int
-    public var differences: [Difference]
-    /// How many videos the earlier run has, and how many are identical.
-    public var videos: Int
-    public var identicalVideos: Int
-    /// Whether both plans are the same; nil if only a part was repeated, or under other names.
-    public var isSamePlan: Bool?
-
-    private enum CodingKeys: String, CodingKey {
-        case values, differences, videos, identicalVideos, isSamePlan
-    }
-
-    /// Whether every number is equal to the last bit.
-    public var isIdentical: Bool { differences.isEmpty }
-
-    /// Compares two runs. If `metrics` or `row` is given, only those metrics or that variant are compared.
-    ///
-    /// - Throws: `StoreError.noSuchRun`, `RunnerError.damagedPlan`.
-    public init(
-        of run: Int64, in store: Store, against newRun: Int64, in newStore: Store, metrics: [String]? = nil,
-        row: String? = nil
-    ) throws {
-        let before = try StoredRun(store: store, run: run)
-        let after = try StoredRun(store: newStore, run: newRun)
-        let unrepeated = before.plan.metrics.filter { $0.carriedFrom != nil }.map(\.id)
-        let (old, new) = (try before.ownContent(), try after.ownContent())
-        func takesPart(_ metric: String, _ variantID: String) -> Bool {
-            (metrics?.contains(metric) ?? !unrepeated.contains(metric)) && (row ?? variantID) == variantID
-        }
-        // A variant may have another name by now.
-        var presentNames: [String: String] = [:]
-        for variant in before.plan.variants
-        where !after.plan.variants.contains(where: { $0.id == variant.id }) {
-            presentNames[variant.id] = after.plan.variants.first { $0.generator == variant.generator }?.id
-        }
-        func repeated(_ video: ReportContent.VideoKey) -> ReportContent.VideoKey {
-            var key = video
-            key.variantID = presentNames[video.variantID] ?? video.variantID
-            return key
-        }
-        let found = Dictionary(grouping: new.scores, by: \.video)
-        let scores = old.scores.filter { takesPart($0.metric, $0.video.variantID) && $0.value != nil }
-        let sets = old.setValues.filter { takesPart($0.metric, $0.variantID) }
-        differences =
-            scores.compactMap { score in
-                let value = found[repeated(score.video)]?.first { $0.metric == score.metric }?.value
-                guard let expected = score.value, value != expected else { return nil }
-                return Difference(
-                    variantID: score.video.variantID, metric: score.metric, sample: score.video.sample,
-                    seed: score.video.seed, expected: expected, found: value)
-            }
-            + sets.compactMap { set in
-                let variantID = presentNames[set.variantID] ?? set.variantID
-                let value = new.setValues.first { $0.variantID == variantID && $0.metric == set.metric }?
-                    .value
-                guard value != set.value else { return nil }
-                return Difference(
-                    variantID: set.variantID, metric: set.metric, expected: set.value, found: value)
-            }
-        values = scores.count + sets.count
-        let files = after.videoHashes
-        let expected = before.videoHashes.filter { (row ?? $0.key.variantID) == $0.key.variantID }
-        videos = expected.count
-        identicalVideos = expected.count { files[repeated($0.key)] == $0.value }
-        let hashes = try [before, after].map { try $0.record.decodedPlan().version.key }
-        let isWhole = metrics == nil && row == nil && unrepeated.isEmpty
-        isSamePlan = isWhole && presentNames.isEmpty ? hashes[0] == hashes[1] : nil
-    }
-
-    /// Returns this comparison combined with that of another test set.
-    package func adding(_ other: Self) -> Self {
-        var both = self
-        both.values += other.values
-        both.differences += other.differences
-        both.videos += other.videos
-        both.identicalVideos += other.identicalVideos
-        if other.isSamePlan == false { both.isSamePlan = false }
-        return both
     }
 }

@@ -16,7 +16,9 @@ struct SetRecomputation {
 
     /// `metrics` are the distribution metrics that this version of the program can compute.
     init(_ report: StoredRun, metrics: [any SetMetric]) {
-        (self.report, self.metrics, sets) = (report, metrics, report.videoSets)
+        self.report = report
+        self.metrics = metrics
+        sets = report.videoSets
     }
 
     /// The reason why a value cannot be recomputed.

@@ -116,27 +116,31 @@ extension FrameNotes {
         metrics.filter { !Set($0.features).isDisjoint(with: [.i3dTATS, .i3dStyleGANV, .c3dLogits]) }
     }
 
+    /// Warns if a model's frame rate differs from that of the reference videos, because FVD then compares clips of different
+    /// durations. For a model at 8 fps and a reference at 24 fps, it suggests `--reference-stride 3`, which reads every third
+    /// frame.
     private var rateOfReference: [ScoreFact] {
         let compared = clipMetrics.filter { $0.inputs.contains(.referenceSet) }.map(\.id)
         let videos = report.sets.first { compared.contains($0.score.metric) }?.details.reference ?? []
         guard plan.hashed.cuts == nil, plan.hashed.frames?.shared.referenceStride == nil,
             plan.findings.isReferenceRateUnknown != true,
-            let theirs = Self.median(videos.map(\.metadata.framesPerSecond))
+            let referenceRate = Self.median(videos.map(\.metadata.framesPerSecond))
         else { return [] }
-        let different = modelRates.filter { FrameSelection.areDifferent($0.rate, theirs) }
+        let different = modelRates.filter { FrameSelection.areDifferent($0.rate, referenceRate) }
         guard let first = different.first else { return [] }
-        let stride = theirs / first.rate
-        let fitsAll = videos.allSatisfy { video in
+        let stride = referenceRate / first.rate
+        let allReferencesSuitStride = videos.allSatisfy { video in
             let isLongEnough = Double(video.metadata.frames ?? 0) > stride * Double(Self.clipFrames - 1)
-            return isLongEnough && !FrameSelection.areDifferent(video.metadata.framesPerSecond, theirs)
+            return isLongEnough && !FrameSelection.areDifferent(video.metadata.framesPerSecond, referenceRate)
         }
-        let hasStride =
-            fitsAll && stride >= 1 && plan.testSet.clipStride == nil && Set(modelRates.map(\.rate)).count == 1
+        let canSuggestStride =
+            allReferencesSuitStride && stride >= 1 && plan.testSet.clipStride == nil
+            && Set(modelRates.map(\.rate)).count == 1
         let note =
             "the frame rate differs from the reference's (\(different.map(\.text).joined(separator: ", ")), reference "
-            + "\(FrameNoteText.rates([theirs]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "
+            + "\(FrameNoteText.rates([referenceRate]))), so the \(Self.clipFrames) frames that \(compared.joined(separator: ", ")) "
             + "reads cover different times"
-            + (hasStride
+            + (canSuggestStride
                 ? "; --reference-stride \(FrameNoteText.number(stride)) reads the reference at the same rate"
                 : "")
         return [

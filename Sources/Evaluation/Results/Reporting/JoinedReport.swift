@@ -9,6 +9,9 @@ import StoredWork
 
 /// The content of a report, read from databases alone. It covers one run, or several runs over the same samples, even if they
 /// name the samples differently.
+///
+/// Joining takes three steps. Samples that the runs share get one name. Variants whose names would clash are renamed. Then the
+/// contents are merged, and distribution metrics such as FVD are computed on the videos that all ranked models have.
 package struct JoinedReport {
     /// The runs, with samples and variants named as in this report. Each has the folder that it wrote its own report to.
     let runs: [(report: StoredRun, home: URL)]
@@ -66,7 +69,7 @@ package struct JoinedReport {
         let contents = try reports.map { try $0.ownContent(withPublished: withPublished) }
         guard var content = try ReportContent.joined(contents)?.sharingSets(of: reports) else { return nil }
         if let matching { content.add([.routine("Samples of the experiments were matched \(matching)")]) }
-        // Commands take the names that a run has given itself.
+        // Record the original names, too. Commands such as `explain` read one run, and know only those.
         for (source, (run, index)) in variants.enumerated() {
             content.sources?[source].title = runs[run].report.plan.variants[index].title
             content.sources?[source].samples = reports[run].ownNames.isEmpty ? nil : reports[run].ownNames
@@ -128,17 +131,20 @@ extension JoinedReport {
         if Set(runs.map(\.plan.testSet.id)).count == 1, Set(runs.map(\.samplesHash)).count > 1,
             let found = keys(of: runs)
         {
-            var (all, shown, taken): ([SampleRecord], [String: String], Set<String>) = ([], [:], [])
+            var allSamples: [SampleRecord] = []
+            var namesByKey: [String: String] = [:]
+            var usedNames: Set<String> = []
             for (run, keys) in zip(runs, found.keys) {
-                for (var sample, key) in zip(run.samples, keys) where shown[key] == nil {
-                    if !taken.insert(sample.id).inserted { sample.sample.id += " of \(run.experimentName)" }
-                    shown[key] = sample.id
-                    all.append(sample)
+                for (var sample, key) in zip(run.samples, keys) where namesByKey[key] == nil {
+                    let isNameFree = usedNames.insert(sample.id).inserted
+                    if !isNameFree { sample.sample.id += " of \(run.experimentName)" }
+                    namesByKey[key] = sample.id
+                    allSamples.append(sample)
                 }
             }
-            let names = found.keys.map { $0.compactMap { shown[$0] } }
+            let names = found.keys.map { $0.compactMap { namesByKey[$0] } }
             rule = found.rule
-            for index in runs.indices { runs[index].take(all, names: names[index]) }
+            for index in runs.indices { runs[index].take(allSamples, names: names[index]) }
         }
         return rule == .name ? nil : rule.text
     }

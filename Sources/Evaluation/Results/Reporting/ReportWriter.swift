@@ -7,6 +7,10 @@ import Store
 import StoredWork
 
 /// Writes the report of one test set, with its pictures and exports. Every command uses it.
+///
+/// It draws the contact sheets, makes browser-friendly previews of the videos, draws the animation of the first page, writes
+/// exports such as `frames.csv`, and last the pages. A folder's “subject” is a text that identifies the results that its report
+/// shows; `ResultFiles` uses it to notice outdated reports.
 package struct ReportWriter {
     /// The data that only the process that evaluated a run has. Later reports reuse the pictures that were drawn from it.
     package struct Inputs {
@@ -59,9 +63,9 @@ package struct ReportWriter {
         var pictures = try PictureSource(runs, folder: url, inputs: inputs)
 
         // Writing some formats of the same results again leaves the folder up to date.
-        let shown =
+        let subjectOfRun =
             try runs.count == 1 ? ResultFiles.subject(of: runs[0].report) : nil
-        let subject = subject ?? (ReportFolder(url).subject == shown ? shown : nil)
+        let subject = subject ?? (ReportFolder(url).subject == subjectOfRun ? subjectOfRun : nil)
 
         return try ReportFolder.update(url, replacing: replacedGroups, subject: subject, note: note) {
             folder in
@@ -132,7 +136,8 @@ package struct ReportWriter {
     static func keep(_ inputs: Inputs, of run: StoredRun, for pages: ReportPages, in url: URL) throws {
         let source = try PictureSource([(run, url)], folder: url)
         try copyInputImages(inputs, to: source)
-        // Choosing the animated samples takes the tests of the first page, and the gallery of a small run has all anyway.
+        // The animation may show samples beyond the gallery's limit. Finding them runs the slow statistical tests of the first
+        // page, so it is skipped if all input images were copied above.
         if run.samples.count > GalleryFiles.sampleLimit, let animated = pages.firstPage.sideBySide {
             try source.copyInputs(of: animated.samples, from: inputs.resolved)
         }

@@ -95,13 +95,14 @@ package struct SharedSets {
         let seeds = Self.sharedSeedCount(of: columns)
         let videos = columns.map { Self.videos(of: $0, seeds: seeds, among: columns) }
         let keys = videos.map { Set($0.map(\.key)) }
-        let alike = Self.columnsOfSimilarSize(keys, ranked: columns.indices.filter { columns[$0].isRanked })
-        let shared = Self.common(alike.map { keys[$0] })
-        let losesVideos = alike.contains { keys[$0].count > shared.count }
+        let similarColumns = Self.columnsOfSimilarSize(
+            keys, ranked: columns.indices.filter { columns[$0].isRanked })
+        let shared = Self.common(similarColumns.map { keys[$0] })
+        let losesVideos = similarColumns.contains { keys[$0].count > shared.count }
 
         return try columns.indices.map { index in
             let column = columns[index]
-            let isShared = losesVideos && alike.contains(index)
+            let isShared = losesVideos && similarColumns.contains(index)
             let kept = videos[index].filter { !isShared || shared.contains($0.key) }
             let result = try result(of: column, on: kept, isReduced: isShared || seeds != nil)
 
@@ -149,9 +150,13 @@ package struct SharedSets {
     private static func columnsOfSimilarSize(_ keys: [Set<Video>], ranked: [Int]) -> [Int] {
         let sizes = ranked.map { keys[$0].count }.sorted()
         guard sizes.count > 1 else { return [] }
-        let usual = sizes[sizes.count / 2]
-        let alike = ranked.filter { Shortage.tolerates(abs(keys[$0].count - usual), of: usual) }
-        return 2 * common(alike.map { keys[$0] }).count > usual ? alike : []
+        let medianSize = sizes[sizes.count / 2]
+        let similarColumns = ranked.filter {
+            Shortage.tolerates(abs(keys[$0].count - medianSize), of: medianSize)
+        }
+        let sharedCount = common(similarColumns.map { keys[$0] }).count
+        let sharesMoreThanHalf = 2 * sharedCount > medianSize
+        return sharesMoreThanHalf ? similarColumns : []
     }
 
     /// Evaluates the metric on the given videos if the set is reduced, and computes the sample scores if there are enough

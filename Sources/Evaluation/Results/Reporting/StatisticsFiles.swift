@@ -37,7 +37,8 @@ package struct StatisticsFiles {
         _ report: StoredRun,
         metrics: [any FrechetMetric] = MetricRegistry.sets.compactMap { $0 as? any FrechetMetric }
     ) {
-        (self.report, self.metrics) = (report, metrics)
+        self.report = report
+        self.metrics = metrics
     }
 
     /// Writes `statistics/ROW-TITLE-METRIC.npz` below a folder.
@@ -45,7 +46,8 @@ package struct StatisticsFiles {
     /// - Returns: the paths below the folder, and the sets whose features are gone.
     /// - Throws: `RunnerError.unwritable`, `CheckpointError.unwritable`, `StoreError`, `StatisticsError`.
     package func write(to folder: ReportFolder) throws -> (paths: [String], gaps: [Gap]) {
-        var (paths, gaps): ([String], [Gap]) = ([], [])
+        var paths: [String] = []
+        var gaps: [Gap] = []
         for metric in metrics where report.videoSets.planned(metric) != nil {
             for (variantIndex, row) in report.plan.variants.enumerated() {
                 let set = report.videoSets.set(of: variantIndex, metric)

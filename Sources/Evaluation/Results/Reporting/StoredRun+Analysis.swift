@@ -16,11 +16,14 @@ extension StoredRun {
         plan.hashed.reportSettings = settings
     }
 
-    /// Gives the SQL views the values of distribution metrics that reports show.
+    /// Stores the values of distribution metrics as reports show them, so that the SQL views give the same numbers.
+    ///
+    /// If model A has 100 videos and model B only 98, a report shows A's FVD on the 98 shared videos. That value is stored in
+    /// addition to the one for all 100.
     package func keepComparedSets() throws {
         // Sets that have all videos of the run's largest variant are compared as they are.
-        let most = runVideos.grouped(by: \.variantIndex).map(\.count).max()
-        let shown = try sets.contains { $0.score.count != most } ? content().setValues : []
+        let largestVideoCount = runVideos.grouped(by: \.variantIndex).map(\.count).max()
+        let shown = try sets.contains { $0.score.count != largestVideoCount } ? content().setValues : []
         for (score, _) in sets {
             let value = shown.first {
                 $0.variantID == plan.variants[score.variantIndex].id && $0.metric == score.metric
@@ -34,8 +37,9 @@ extension StoredRun {
 extension SampleGrouping {
     /// Groups the related samples of a run.
     ///
-    /// A source that leaves too few groups for any test is taken as fixed, like the categories. The results are then about
-    /// further samples of the same groups.
+    /// Samples are related if they share an input image or a source video, and tests count such a group as one sample. If
+    /// grouping by a source would leave too few groups for any test, that source is ignored. The results then hold only for
+    /// further samples from the same sources.
     init(_ run: StoredRun) {
         let samples = run.samples.map { sample in
             var ownSample = sample

@@ -8,6 +8,9 @@ import Store
 import StoredWork
 
 // The notes of a run's report, each with the numbers that it changes.
+//
+// There are three kinds. `.routine` only informs. `.changing(metrics, of: variants, …)` warns about the numbers of those metrics
+// and variants. `.fact` holds a `ScoreFact`, which has a kind that the analysis can act on.
 extension StoredRun {
     func notes() throws -> [Note] {
         let planned = plan.notes.map(renamed)
@@ -130,14 +133,17 @@ extension StoredRun {
 
     private var unevenSeeds: [Note] {
         // Samples may have seeds of their own, and still equally many.
-        let seeds = runVideos.filter { !$0.isAbsent }.grouped(by: \.sample).map { Set($0.map(\.seed)).count }
-        let most = seeds.max() ?? 0
-        let few = runVideos.samplesWithFewerSeeds.filter { $0.value.count < most }
-        guard let example = few.min(by: { $0.key < $1.key }) else { return [] }
+        let seedCounts = runVideos.filter { !$0.isAbsent }.grouped(by: \.sample).map {
+            Set($0.map(\.seed)).count
+        }
+        let largestSeedCount = seedCounts.max() ?? 0
+        let shortSamples = runVideos.samplesWithFewerSeeds.filter { $0.value.count < largestSeedCount }
+        guard let example = shortSamples.min(by: { $0.key < $1.key }) else { return [] }
 
-        let fact = "\(few.count) of \(samples.count) samples have fewer videos than others"
+        let fact = "\(shortSamples.count) of \(samples.count) samples have fewer videos than others"
         let effect = "every video has the same weight in the means"
-        let text = "\(fact), such as “\(example.key)” with \(example.value.count) of \(most) seeds; \(effect)"
+        let text =
+            "\(fact), such as “\(example.key)” with \(example.value.count) of \(largestSeedCount) seeds; \(effect)"
         return [.changingAll(text, brief: "\(fact); \(effect)")]
     }
 

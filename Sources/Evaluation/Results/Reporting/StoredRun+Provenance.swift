@@ -13,42 +13,48 @@ extension StoredRun {
     /// Counts the input files and reference videos that were used or left out. `furtherNotes` are added to the entry for scored
     /// videos.
     func files(furtherNotes: [String]) -> [ReportContent.Files]? {
-        let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
-        // A reference video counts as unread only if no set could use it.
-        let lists: [[String]] = sets.compactMap(\.details.unreadReferences)
-        let unread = lists.reduce(into: Set<String>(lists.first ?? [])) { $0.formIntersection($1) }
-        let found = [
-            plan.files.map { counts in
-                var counts = counts
-                if plan.hashed.stopping != nil, areFinished, runVideos.count < plan.videoCount {
-                    counts.note(
-                        .routine(
-                            "the experiment stopped early and needed only \(runVideos.count { !$0.isAbsent }) of them"
-                        ))
-                }
-                guard areFinished else {
-                    let made = Set(runVideos.filter { $0.status != .failed }.map(\.sample))
-                    counts.fail(samples.map(\.id).filter { !made.contains($0) }, as: .unmade)
-                    return ReportContent.Files(counts, subject: "samples")
-                }
-                counts.fail(runVideos.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
-                var files = ReportContent.Files(counts, subject: "scored videos")
-                files.notes += furtherNotes
-                return files
-            },
-            plan.reference?.counts.map { counts in
-                var counts = counts
-                let unsuitable = unread.intersection(sets.flatMap { $0.details.unsuitableReferences ?? [] })
-                for (paths, reason) in [
-                    (unread.subtracting(unsuitable), FileCounts.Reason.undecodable),
-                    (unsuitable, .unsuitable),
-                ] {
-                    counts.fail(paths.sorted().map { ($0 as NSString).lastPathComponent }, as: reason)
-                }
-                return ReportContent.Files(counts, subject: "reference videos", isReference: true)
-            },
+        let entries = [
+            plan.files.map { inputFiles($0, furtherNotes: furtherNotes) },
+            plan.reference?.counts.map(referenceFiles),
         ].compactMap(\.self)
-        return found.isEmpty ? nil : found
+        return entries.isEmpty ? nil : entries
+    }
+
+    /// Adds the failures of the run to the plan's counts of input files. These are samples if the run generates videos, and
+    /// otherwise the videos that it scores.
+    private func inputFiles(_ plannedCounts: FileCounts, furtherNotes: [String]) -> ReportContent.Files {
+        var counts = plannedCounts
+        let areAllImported = plan.variants.allSatisfy { $0.kind == .imported }
+        guard areAllImported else {
+            let samplesWithVideo = Set(runVideos.filter { $0.status != .failed }.map(\.sample))
+            counts.fail(samples.map(\.id).filter { !samplesWithVideo.contains($0) }, as: .unmade)
+            return ReportContent.Files(counts, subject: "samples")
+        }
+        if plan.hashed.stopping != nil, runVideos.count < plan.videoCount {
+            let neededCount = runVideos.count { !$0.isAbsent }
+            counts.note(.routine("the experiment stopped early and needed only \(neededCount) of them"))
+        }
+        counts.fail(runVideos.filter { $0.status == .failed && !$0.isAbsent }.map(\.sample))
+        var files = ReportContent.Files(counts, subject: "scored videos")
+        files.notes += furtherNotes
+        return files
+    }
+
+    /// Adds the reference videos that no distribution metric could use to the plan's counts of reference videos.
+    private func referenceFiles(_ plannedCounts: FileCounts) -> ReportContent.Files {
+        let unreadOfEachSet: [[String]] = sets.compactMap(\.details.unreadReferences)
+        let unread = unreadOfEachSet.reduce(into: Set<String>(unreadOfEachSet.first ?? [])) {
+            $0.formIntersection($1)
+        }
+        let unsuitable = unread.intersection(sets.flatMap { $0.details.unsuitableReferences ?? [] })
+        func fileNames(_ paths: Set<String>) -> [String] {
+            paths.sorted().map { ($0 as NSString).lastPathComponent }
+        }
+
+        var counts = plannedCounts
+        counts.fail(fileNames(unread.subtracting(unsuitable)), as: .undecodable)
+        counts.fail(fileNames(unsuitable), as: .unsuitable)
+        return ReportContent.Files(counts, subject: "reference videos", isReference: true)
     }
 
     var testSet: ReportContent.TestSet {
@@ -140,11 +146,10 @@ extension StoredRun {
     /// describes that.
     private func row(_ variant: Variant, videos: [RunVideo]) -> Variant {
         var row = variant
-        let found = videos.compactMap { video in video.file.map { (video, $0) } }
-        (row.generator, row.protocols) = (
-            nil, variant.comparisonProtocols(found.first.map { TestSetProtocol($1) })
-        )
-        let files = found.map { video, file in
+        let videosWithFiles = videos.compactMap { video in video.file.map { (video, $0) } }
+        row.generator = nil
+        row.protocols = variant.comparisonProtocols(videosWithFiles.first.map { TestSetProtocol($1) })
+        let files = videosWithFiles.map { video, file in
             (name: "\(video.sample) \(video.seed) \(file.sha256)", path: store.absolute(file.path))
         }
         guard !files.isEmpty else { return row }
@@ -156,9 +161,12 @@ extension StoredRun {
         return row
     }
 
+    /// Returns a metric as a report lists it, without the details that only scoring needs.
     func info(_ metric: MetricInfo) -> MetricInfo {
         var info = metric.withRegisteredTraits
-        (info.components, info.terms, info.describesSets) = (nil, nil, nil)
+        info.components = nil
+        info.terms = nil
+        info.describesSets = nil
         info.frameLayout = nil
         info.frameCurve = metric.declaredCurve
         return info

@@ -7,6 +7,10 @@ import StoredWork
 
 // Tells what the scores of a run were computed from, and how its samples were taken. A report uses this to decide which scores
 // are comparable.
+//
+// These facts are called the conditions of a score: the size, length and rate of the frames, the crop, the prompt, and so on. A
+// “cut” says how a clip was taken from a longer reference video. A “reduction” brings the videos of all models to a common size,
+// length and frame rate.
 extension StoredRun {
     /// Returns what the metrics have read besides a video, such as its prompt and input image. Earlier formats stored that only
     /// for samples.
@@ -25,8 +29,10 @@ extension StoredRun {
         let variant = plan.variants[video.variantIndex]
         let ownSample = ownNames[video.sample]
         var inputs = inputs(of: video).values
-        if let borrowed = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? video.sample] {
-            for input in metric.readInputs where borrowed.has(input) { inputs.take(input, from: borrowed) }
+        if let earlierInputs = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? video.sample] {
+            for input in metric.readInputs where earlierInputs.has(input) {
+                inputs.take(input, from: earlierInputs)
+            }
         }
         // Whatever a metric reads, a generated video depends on its prompt and its image.
         let read = inputs.restricted(
@@ -38,7 +44,8 @@ extension StoredRun {
         }
         conditions.values[.resampling] = selection.reduction?.resamplingText
         conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
-        // The cut says at which pace the reference was read, whether an option has stated it or not.
+        // A cut already records how the reference was stepped through. Drop the options that say the same, so that it does not
+        // matter whether the user gave them.
         var timing = selection
         if conditions.cut != nil {
             timing.referenceStride = nil
@@ -66,8 +73,8 @@ extension StoredRun {
         if let cut = cutsOfVariants[variantIndex] { return cut }
         // Paired metrics have always read only the frames beside a finished video, so those scores stay comparable.
         let isPairOfFinishedVideo = !isGenerating && metric.neededInputs.contains(.realClip)
-        return (plan.hashed.cuts == nil || plan.hashed.cuts?.areCutAlready == true) && isPairOfFinishedVideo
-            ? nil : .uncut
+        let usesReferencesAsGiven = plan.hashed.cuts == nil || plan.hashed.cuts?.areCutAlready == true
+        return usesReferencesAsGiven && isPairOfFinishedVideo ? nil : .uncut
     }
 
     /// Identifies the reference videos together with their cuts.
@@ -193,15 +200,17 @@ extension StoredRun {
 
     /// Whether the metrics that two runs both have for the same videos were computed from the same frames and inputs.
     func hasSameConditions(_ variantIndex: Int, as otherVariantIndex: Int, of other: StoredRun) -> Bool {
-        let theirs = Dictionary(
+        let otherVideosBySample = Dictionary(
             grouping: other.runVideos.filter { $0.variantIndex == otherVariantIndex }, by: \.sample)
         let common = plan.metrics.filter { metric in other.plan.metrics.contains { $0.id == metric.id } }
         return runVideos.filter { $0.variantIndex == variantIndex }.allSatisfy { video in
-            guard let twin = theirs[video.sample]?.first(where: { $0.seed == video.seed }) else {
+            guard let otherVideo = otherVideosBySample[video.sample]?.first(where: { $0.seed == video.seed })
+            else {
                 return true
             }
-            return common.filter { hasValue($0, video) && other.hasValue($0, twin) }.allSatisfy { metric in
-                conditions(of: metric, video).agrees(with: other.conditions(of: metric, twin))
+            return common.filter { hasValue($0, video) && other.hasValue($0, otherVideo) }.allSatisfy {
+                metric in
+                conditions(of: metric, video).agrees(with: other.conditions(of: metric, otherVideo))
             }
         }
     }
@@ -210,7 +219,8 @@ extension StoredRun {
         scores[video.id]?.contains { $0.metric == metric.id && $0.status == .finished } == true
     }
 
-    /// The columns whose number of samples depended on their scores.
+    /// The order in which each variant received its samples, for each metric of a run that stops early once its comparisons are
+    /// decided. A metric that was carried over from such a run keeps the order of that run.
     var sequences: [ReportContent.Column: SampleSequence] {
         let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
         func renamed(_ rule: StoppingRule) -> StoppingRule {

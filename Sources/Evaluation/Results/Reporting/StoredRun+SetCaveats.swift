@@ -22,21 +22,24 @@ extension StoredRun {
                     kind, variants: [plan.variants[score.variantIndex].id], metrics: [score.metric],
                     note: note)
             }
-            let drawn =
+            let referenceVariantIndex =
                 plan.reference?.kind == .realClips ? plan.variants.firstIndex { $0.kind == .reference } : nil
-            guard let real = details.reference ?? drawn.map({ videoSets.set(of: $0, metric).videos }) else {
+            guard
+                let referenceVideos = details.reference
+                    ?? referenceVariantIndex.map({ videoSets.set(of: $0, metric).videos })
+            else {
                 return []
             }
 
             let differences = SetDifference.all(
-                of: videoSets.set(of: score.variantIndex, metric).videos, from: real)
+                of: videoSets.set(of: score.variantIndex, metric).videos, from: referenceVideos)
             var facts = differences.map { fact($0.kind, note: $0.caution.description) }
             let unused = details.unreadReferences?.count ?? 0
             if unused > 0 { facts.append(fact(.unusedReferences(videos: unused))) }
-            if plan.reference?.paths != nil, real.count + unused != plan.selection.count,
-                real.allSatisfy({ $0.metadata.areImages != true })
+            if plan.reference?.paths != nil, referenceVideos.count + unused != plan.selection.count,
+                referenceVideos.allSatisfy({ $0.metadata.areImages != true })
             {
-                facts.append(fact(.separateReferences(videos: real.count)))
+                facts.append(fact(.separateReferences(videos: referenceVideos.count)))
             }
             return facts
         }

@@ -8,6 +8,10 @@ import StoredWork
 import Tensor
 
 /// Connects stored runs with `SharedSets`, which makes distribution metrics comparable between models.
+///
+/// A distribution metric such as FVD gives one value for a “set”, which is all videos of one variant. The value depends on the
+/// size of the set. So if one model lacks some videos, the metric is computed again from the cached features, on the videos that
+/// all ranked models share. A note says so, or says why it was not possible.
 extension ReportContent {
     /// Returns this content with distribution metrics that are comparable among its own models, as `shareSets` computes them.
     func sharingSets(of runs: [StoredRun], usesCache: Bool = true) throws -> ReportContent {
@@ -31,10 +35,11 @@ extension [ReportContent] {
             let text = try share(metric, of: runs, groups: groups, usesCache: usesCache)
             if let text { remarks.append((metric.descriptor, text)) }
         }
-        let notes = remarks.grouped(by: \.text).map { alike in
-            let titles = alike.map(\.metric.title).joined(separator: ", ")
+        let notes = remarks.grouped(by: \.text).map { equalRemarks in
+            let titles = equalRemarks.map(\.metric.title).joined(separator: ", ")
             return Note.changing(
-                alike.map(\.metric.id), of: [], "\(titles): \(alike[0].text)", brief: alike[0].text)
+                equalRemarks.map(\.metric.id), of: [], "\(titles): \(equalRemarks[0].text)",
+                brief: equalRemarks[0].text)
         }
         for index in indices { self[index].add(notes) }
     }
@@ -114,11 +119,11 @@ extension StoredRun {
             let inputs = try SetRecomputation(source, metrics: [metric]).inputs(
                 of: value.metric, variantIndex: variantIndex)
             let real = inputs.reference?.stored?.videos ?? []
-            let owners = try source.samples(
+            let referenceSamples = try source.samples(
                 ofReference: real, variantIndex: variantIndex, videos: inputs.videos.videos)
             return SharedSets.Features(
                 videos: inputs.videos, reference: inputs.reference,
-                referenceVideos: zip(real, owners).map { ($0.content, $1.map { names[$0] ?? $0 }) })
+                referenceVideos: zip(real, referenceSamples).map { ($0.content, $1.map { names[$0] ?? $0 }) })
         }
         if usesCache {
             column.cached = { [store] key, compute in
@@ -138,13 +143,14 @@ extension StoredRun {
         let planned = plan.inOrderOfSets(runVideos.filter { $0.variantIndex == variantIndex }).map(\.sample)
             .uniqued()
         let finished = videos.compactMap(\.sample).uniqued()
-        // A set has matched the files with its finished samples only, so their paths are matched again.
+        // When the metric was computed, reference files were matched only with the samples that had a finished video. Match their
+        // paths again, with all planned samples.
         let files = try store.references(run: record.id).filter {
             $0.variantIndex == nil || $0.variantIndex == variantIndex
         }
         let candidates = [files.filter { $0.status != .failed }, files.filter { $0.status == .used }]
         let paths = candidates.first { $0.count == real.count }?.map(\.path) ?? []
-        if let owners = VideoSets.owners(of: paths, among: planned) { return owners }
+        if let referenceSamples = VideoSets.owners(of: paths, among: planned) { return referenceSamples }
 
         guard real.allSatisfy({ $0.sample == nil }) else {
             let known = Set(planned)

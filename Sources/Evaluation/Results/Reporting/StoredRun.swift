@@ -10,13 +10,17 @@ import Store
 import StoredWork
 
 /// A run as it is read from the database, with its samples, videos and scores. Reports are made from it.
+///
+/// A run is the part of an experiment for one test set. The initialiser loads its rows, and `content()` assembles them into a
+/// `ReportContent`, with help from the extensions in the files `StoredRun+….swift`. A “set” is all videos of one variant, for
+/// which a distribution metric such as FVD has one value. A score is “carried over” if an earlier run computed it.
 package struct StoredRun {
     package let store: Store
     package let record: RunRecord
     package var plan: RunPlan
     /// The run's status in its folder's last experiment. It is nil if the run is not part of that experiment.
     package private(set) var status: TestSetStatus?
-    /// The number of test sets whose tests share one error rate with its own.
+    /// The number of test sets in its experiment. Statistical tests are corrected for that many test sets.
     package var testSetCount: Int
     /// The last experiment that has the run.
     let experiment: ExperimentRecord?
@@ -140,16 +144,14 @@ package struct StoredRun {
     ///   - all: the samples of that report.
     ///   - names: the name in that report of each of the run's own samples.
     mutating func take(_ all: [SampleRecord], names: [String]) {
-        let (own, shown) = (
-            Dictionary(zip(names, samples)) { first, _ in first },
-            Dictionary(zip(samples.map(\.id), names)) { first, _ in first }
-        )
-        ownNames = own.filter { $0 != $1.id }.mapValues(\.id)
+        let ownSamplesByNewName = Dictionary(zip(names, samples)) { first, _ in first }
+        let newNamesByID = Dictionary(zip(samples.map(\.id), names)) { first, _ in first }
+        ownNames = ownSamplesByNewName.filter { $0 != $1.id }.mapValues(\.id)
         for index in runVideos.indices {
-            runVideos[index].sample = shown[runVideos[index].sample] ?? runVideos[index].sample
+            runVideos[index].sample = newNamesByID[runVideos[index].sample] ?? runVideos[index].sample
         }
         // Samples that only other runs have get absent videos, like the samples that one of several folders lacks.
-        runVideos += all.filter { own[$0.id] == nil }.flatMap { sample in
+        runVideos += all.filter { ownSamplesByNewName[$0.id] == nil }.flatMap { sample in
             plan.variants.enumerated().flatMap { index, variant in
                 (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
                     RunVideo(
@@ -160,7 +162,7 @@ package struct StoredRun {
         }
         samples = all
         let known = all.map { shared in
-            var sample = own[shared.id].flatMap { samplesByID[$0.id] } ?? shared
+            var sample = ownSamplesByNewName[shared.id].flatMap { samplesByID[$0.id] } ?? shared
             sample.sample.category = shared.category
             return (shared.id, sample)
         }
@@ -179,7 +181,7 @@ package struct StoredRun {
         scores = scores.filter { videos.contains($0.key) }
     }
 
-    /// Forgets the files that hold other videos, so that no page or export shows these.
+    /// Forgets the files that were overwritten with other videos after scoring, so that no page or export shows the wrong video.
     ///
     /// - Returns: what to tell the user; nil if there are none.
     mutating func forgetOverwrittenFiles() throws -> String? {
@@ -241,8 +243,8 @@ package struct StoredRun {
     package func ownContent(pictures: [ReportContent.Picture] = [], withPublished: Bool = false) throws
         -> ReportContent
     {
-        let areFinished = plan.variants.allSatisfy { $0.kind == .imported }
-        let twins = areFinished && plan.files != nil ? try equalVideos : []
+        let areAllImported = plan.variants.allSatisfy { $0.kind == .imported }
+        let equalVideoNotes = areAllImported && plan.files != nil ? try equalVideos : []
         var content = ReportContent(
             title: testSet.title, testSet: testSet, variants: rows,
             metrics: plan.metrics.map(info),
@@ -250,13 +252,13 @@ package struct StoredRun {
             setValues: setValues, setGaps: setGaps, reference: plan.hashed.requestedReference?.title,
             costs: try costs, scoringStages: try scoringStages,
             published: published(all: withPublished), pictures: pictures, failures: failures,
-            provenance: provenance, files: files(furtherNotes: twins.texts)
+            provenance: provenance, files: files(furtherNotes: equalVideoNotes.texts)
         )
         content.provenance.machine += try packageText
         let grouping = SampleGrouping(self)
         content.sampleGroups = grouping.groups
         content.groupingNotes = grouping.notes.texts
-        content.add(try notes() + factsOfFiles() + twins)
+        content.add(try notes() + factsOfFiles() + equalVideoNotes)
         content.hasRecordedFactors = plan.findings.hasRecordedFactors == true
         content.stopping = plan.hashed.stopping
         content.sequences = sequences
@@ -298,8 +300,10 @@ extension StoredRun {
                 return gap(in: metric, of: video, found)
             }
             guard metric.describesSets != true else { return nil }
-            // A rate without parts has one trial.
-            let terms = metric.terms == nil ? metric.isRate == true ? 1 : nil : score.terms
+            // A rate is a fraction of trials, and `terms` counts them. If the metric does not record that, each video is one
+            // trial.
+            let defaultTerms: Int? = metric.isRate == true ? 1 : nil
+            let terms = metric.terms == nil ? defaultTerms : score.terms
             var result = ReportContent.Score(
                 video: key, metric: metric.id, value: score.value, terms: terms)
             if withConditions { result.conditions = conditions(of: metric, video) }
@@ -342,9 +346,8 @@ extension StoredRun {
         sets.map { score, details in
             let seeds = plan.variants[score.variantIndex].seeds.count
             var value = details.result.withoutOutdatedEstimates(seeds: seeds)
-            (value.parts, value.blocks) = (
-                value.parts?.isEmpty == true ? nil : value.parts, value.blocks ?? []
-            )
+            if value.parts?.isEmpty == true { value.parts = nil }
+            value.blocks = value.blocks ?? []
             var result = ReportContent.SetValue(
                 variantID: plan.variants[score.variantIndex].id, metric: score.metric, value,
                 pairing: details.pairing)
