@@ -31,10 +31,12 @@ package struct DeviceCheck: Sendable {
     }
 
     private func denoiser(_ precision: Precision) -> Finding {
-        let (name, tolerance) = ("U-Net in \(precision.rawValue)", precision == .float32 ? 1e-5 : 6e-3)
+        let name = "U-Net in \(precision.rawValue)"
+        let tolerance = precision == .float32 ? 1e-5 : 6e-3
         do {
             let model = try ConsistI2VModel.demo()
-            let (unet, config) = (try model.unet(), model.configuration.unet)
+            let unet = try model.unet()
+            let config = model.configuration.unet
             func forward() throws -> Tensor {
                 var random = TorchNormalSource(seed: 7)
                 func normals(_ shape: [Int]) -> Tensor { Tensor(shape, random.normals(shape.reduce(1, *))) }
@@ -46,7 +48,8 @@ package struct DeviceCheck: Sendable {
             }
             let expected = try forward()
             var compute = Compute.current
-            (compute.device, compute.precision) = (device, precision)
+            compute.device = device
+            compute.precision = precision
             let found = try Compute.$current.withValue(compute) { try forward() }
             return Finding(operation: name, error: found.relativeError(to: expected), tolerance: tolerance)
         } catch {

@@ -68,7 +68,8 @@ public struct SelfTest: Sendable {
         return worst < 5e-6 ? nil : "expected \(expected), found \(found)"
     }
 
-    /// Compares the packed kernels of every tier with the definition in double precision.
+    /// Compares the matrix product of each tier of CPU kernels (portable C, AVX2, AVX-512) that this machine can run with a plain
+    /// computation in double precision.
     private static func product() -> String? {
         guard let item = KernelTable.all.first(where: { $0.name == "linear" }) else {
             return "no such kernel"
@@ -76,7 +77,8 @@ public struct SelfTest: Sendable {
         let work = item.prepare()
         for tier in KernelTier.allCases where tier <= .best {
             var compute = Compute.current
-            (compute.tier, compute.precision) = (tier, .float32)
+            compute.tier = tier
+            compute.precision = .float32
             let error = Compute.$current.withValue(compute) {
                 work.error(of: work.run(0..<work.batch), samples: .max)
             }

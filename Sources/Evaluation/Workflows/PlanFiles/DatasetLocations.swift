@@ -4,6 +4,9 @@ import Foundation
 import Harness
 
 /// Resolves `--data` and `--annotations` to the files of each test set of a plan.
+///
+/// `--data ucf-101=/data/ucf` names the folder of one test set. A plain `--data /data` is a common folder, in which each dataset
+/// is searched by its id: first as the list `/data/ucf-101.json`, then as the folder `/data/ucf-101`.
 struct DatasetLocations {
     /// The values of one option: those of the form `SUITE=PATH`, and at most one other.
     private struct Paths {
@@ -14,7 +17,7 @@ struct DatasetLocations {
     private let data: Paths
     private let annotations: Paths
     /// Ids of the plan's test sets that read the user's files or a dataset.
-    private let readers: [String]
+    private let testSetsWithFiles: [String]
 
     /// Reads the values of both options.
     ///
@@ -23,18 +26,20 @@ struct DatasetLocations {
         data: [String], annotations: [String], for planned: [TestSetDefinition],
         testSetRegistry: TestSetRegistry
     ) throws {
-        readers = planned.filter { [.dataset, .user].contains($0.source) }.map(\.id).uniqued()
-        self.data = try Self.paths(data, "--data", readers: readers, testSetRegistry)
-        self.annotations = try Self.paths(annotations, "--annotations", readers: readers, testSetRegistry)
-        if let file = self.annotations.common, readers.count > 1 {
+        testSetsWithFiles = planned.filter { [.dataset, .user].contains($0.source) }.map(\.id).uniqued()
+        self.data = try Self.paths(data, "--data", testSetsWithFiles: testSetsWithFiles, testSetRegistry)
+        self.annotations = try Self.paths(
+            annotations, "--annotations", testSetsWithFiles: testSetsWithFiles, testSetRegistry)
+        if let file = self.annotations.common, testSetsWithFiles.count > 1 {
             throw RunnerError.option(
                 "--annotations", expected: "NAME=FILE, because the plan has several datasets", found: file,
-                advice: "For example: --annotations \(readers[readers.count - 1])=\(file)")
+                advice: "For example: --annotations \(testSetsWithFiles[testSetsWithFiles.count - 1])=\(file)"
+            )
         }
     }
 
     private static func paths(
-        _ values: [String], _ option: String, readers: [String], _ testSetRegistry: TestSetRegistry
+        _ values: [String], _ option: String, testSetsWithFiles: [String], _ testSetRegistry: TestSetRegistry
     )
         throws -> Paths
     {
@@ -46,14 +51,14 @@ struct DatasetLocations {
                 let testSet = testSetRegistry.ids.spelt(like: parts[0])
             {
                 paths.byTestSet[testSet] = parts[1]
-            } else if readers.isEmpty {
+            } else if testSetsWithFiles.isEmpty {
                 throw RunnerError.option(
                     option, expected: "a plan with a dataset", found: value,
                     advice: "The test sets of this plan have their own samples; remove the option.")
             } else if paths.common != nil {
                 throw RunnerError.option(
                     option, expected: "one path, or NAME=PATH for each test set", found: value,
-                    advice: "The plan's test sets are \(readers.joined(separator: ", ")).")
+                    advice: "The plan's test sets are \(testSetsWithFiles.joined(separator: ", ")).")
             } else {
                 paths.common = value
             }
@@ -62,12 +67,13 @@ struct DatasetLocations {
     }
 
     func annotations(of definition: TestSetDefinition) -> String? {
-        readers.contains(definition.id) ? annotations.byTestSet[definition.id] ?? annotations.common : nil
+        testSetsWithFiles.contains(definition.id)
+            ? annotations.byTestSet[definition.id] ?? annotations.common : nil
     }
 
     /// Returns the path of a test set's data, or nil to keep the plan's own path.
     func data(of definition: TestSetDefinition) -> String? {
-        guard readers.contains(definition.id) else { return nil }
+        guard testSetsWithFiles.contains(definition.id) else { return nil }
         if let path = data.byTestSet[definition.id] { return path }
         guard let root = data.common else { return nil }
         guard let dataset = definition.dataset else { return root }
@@ -82,7 +88,7 @@ struct DatasetLocations {
             dataset.annotations.contains { PathKind(at: "\(folder)/\($0)") != nil }
         }
         if let found = annotated ?? folders.first { return found }
-        let isOnlyDataset = readers.count == 1 && PathKind(at: root) != nil
+        let isOnlyDataset = testSetsWithFiles.count == 1 && PathKind(at: root) != nil
         return isOnlyDataset ? root : "\(root)/\(definition.id)"
     }
 }

@@ -6,7 +6,9 @@ import Yams
 
 /// Writes the settings that models get from a plan and the command line together, for `--print-plan`.
 ///
-/// The reader merges them and `SettingResolver` picks the winners, as for a sweep. This type only finds their places in the plan.
+/// For example, a plan with `options: { steps: 25 }` and the argument `--steps 50` is printed with `steps: 50`. `PlanFileReader`
+/// merges the settings as for a sweep, and `SettingResolver` picks the “winner” among those of one name. This type decides where
+/// each goes, so that the printed plan means the same: into the plan's `options`, those of each test set, or those of a model.
 struct MergedSettings {
     let reader: PlanFileReader
 
@@ -17,23 +19,27 @@ struct MergedSettings {
         guard let plan = reader.draft(root) else { return root }
 
         let common = settings.filter { !needsEntryOfModel($0, in: plan) }
-        let stronger = settingsForTestSets(among: common)
-        write(SettingResolver.winners(among: common.filter { !stronger.contains($0) }), into: &fields)
-        if !stronger.isEmpty { try write(stronger, intoTestSetsOf: &fields, plan) }
+        let testSetSettings = settingsForTestSets(among: common)
+        write(SettingResolver.winners(among: common.filter { !testSetSettings.contains($0) }), into: &fields)
+        if !testSetSettings.isEmpty { try write(testSetSettings, intoTestSetsOf: &fields, plan) }
         if common.count < settings.count, let entries = fields["models"]?.sequence {
             fields["models"] = Node(try withOwnSettings(Array(entries), of: plan))
         }
         return .mapping(fields)
     }
 
-    /// Whether a setting of custom models would reach a bundled one from the plan's `options`.
+    /// Whether a setting must go into the entry of a custom model. That is so if it is meant only for custom models, but a
+    /// bundled model of the plan has a setting of that name, and would take it from the common `options`.
     private func needsEntryOfModel(_ setting: GivenSetting, in plan: Plan) -> Bool {
         guard setting.isForCustomModels else { return false }
         return plan.run.generators.contains { $0.bundled?.settingName(like: setting.name) != nil }
     }
 
-    /// A custom model may take `--steps` for the plan's `num_inference_steps`, which only the running program can tell. Where
-    /// that is possible, the command line's settings go to the test sets, whose options replace the plan's in the same way.
+    /// Returns the settings that must go into the `options` of each test set.
+    ///
+    /// Suppose that the plan has `num_inference_steps: 25` and the command line has `--steps 50`. A custom model may treat both
+    /// names as one setting, but only its running script can tell. A test set's options override the plan's, so `steps` is
+    /// written there and still wins.
     private func settingsForTestSets(among settings: [GivenSetting]) -> [GivenSetting] {
         func hasUsualName(_ setting: GivenSetting) -> Bool {
             GeneratorRegistry.all.contains { $0.settingName(like: setting.name) != nil }
@@ -62,14 +68,14 @@ struct MergedSettings {
     }
 
     private func write(_ settings: [GivenSetting], into fields: inout Node.Mapping) {
-        let withKeys = PlanOption.all.filter { PlanOption.settingNames.contains($0.name) }
-        for option in withKeys { fields[option.key] = nil }
+        let optionsWithOwnKey = PlanOption.all.filter { PlanOption.settingNames.contains($0.name) }
+        for option in optionsWithOwnKey { fields[option.key] = nil }
 
         var options: Node.Mapping = [:]
         for setting in settings {
             // Factors stay together, because their order is that of the variants' names.
             let hasOneValue = !setting.isFactor && !setting.values[0].isDefault
-            if hasOneValue, let option = withKeys.first(where: { $0.name == setting.name }) {
+            if hasOneValue, let option = optionsWithOwnKey.first(where: { $0.name == setting.name }) {
                 fields[option.key] = setting.node
             } else {
                 options[setting.name] = setting.node

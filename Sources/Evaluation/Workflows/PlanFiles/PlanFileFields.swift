@@ -57,11 +57,11 @@ struct PlanFileFields {
                 problems.add("\(what): expected a field name, found \(key.kind)", at: line)
                 return nil
             }
-            // Fields such as `x-common` only hold anchors.
-            let isAbsent =
-                known.contains(name.string)
-                ? !keepsNull && value.scalar?.isWrittenNull == true : name.string.hasPrefix("x-")
-            return isAbsent ? nil : (name.string, line, value)
+            let isKnown = known.contains(name.string)
+            if isKnown, !keepsNull, value.scalar?.isWrittenNull == true { return nil }
+            // Fields such as `x-common` only hold YAML anchors.
+            if !isKnown, name.string.hasPrefix("x-") { return nil }
+            return (name.string, line, value)
         }
         for field in fields where !known.contains(field.name) {
             if let section = Self.properSection(of: field.name, among: known, isSetting: what == "options") {

@@ -11,7 +11,9 @@ extension TrainingCheckpoint {
     }
 }
 
-// Checkpoints under `models` become ConsistI2V with its weights as a factor, as `--vary generator-weights` would make it.
+// Reads the entries under `models` that name checkpoints of a ConsistI2V training. The checkpoints of one training (a “series”)
+// become one generator, whose weights are a factor with one level for each checkpoint. `--vary generator-weights` gives the same
+// result.
 extension PlanFileReader {
     /// The checkpoints of one entry under `models`.
     struct CheckpointEntry {

@@ -39,14 +39,20 @@ extension PlanFileReader {
         }
     }
 
-    /// The end of each path in a list of weights, with as many folders as tell it from the other lists.
+    /// Returns a short label for a list of weights: the end of each path, with as many parent folders as tell it from the other
+    /// lists.
+    ///
+    /// Among `a/final_checkpoint` and `b/final_checkpoint`, the labels are `a` and `b`, because an ending that all share is
+    /// dropped.
     private static func label(ofWeights text: String, among all: [String]) -> String {
         func label(_ text: String, folders: Int) -> String {
             WeightChoice(text).entries.enumerated().map { index, source in
                 let parts = source.description.split(separator: "/")
                 // Every checkpoint has `unet` or `unet_ema`, and files of the same names in them.
-                let common = parts.suffix(2).firstIndex { $0.hasPrefix("unet") }.map { parts.count - $0 } ?? 0
-                return parts.suffix(1 + common + (index == 0 ? folders : 0)).joined(separator: "/")
+                let unetPosition = parts.suffix(2).firstIndex { $0.hasPrefix("unet") }
+                let genericCount = unetPosition.map { parts.count - $0 } ?? 0
+                let parentCount = index == 0 ? folders : 0
+                return parts.suffix(1 + genericCount + parentCount).joined(separator: "/")
             }.joined(separator: ",")
         }
         let depth = text.count { $0 == "/" }
@@ -57,8 +63,8 @@ extension PlanFileReader {
 
         // Every run of the authors' training ends in `final_checkpoint`.
         let ending = label(text, folders: 0)
-        let isCommon = folders > 0 && all.allSatisfy { label($0, folders: 0) == ending }
+        let isEndingShared = folders > 0 && all.allSatisfy { label($0, folders: 0) == ending }
         let title = label(text, folders: folders)
-        return isCommon && !ending.contains(",") ? String(title.dropLast(ending.count + 1)) : title
+        return isEndingShared && !ending.contains(",") ? String(title.dropLast(ending.count + 1)) : title
     }
 }

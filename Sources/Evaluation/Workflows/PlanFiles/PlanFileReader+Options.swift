@@ -4,21 +4,25 @@ import Harness
 import Yams
 
 // Reads the settings of generators. Which of them a model gets is decided by `SettingResolver`.
+//
+// A setting, such as `steps: 25`, may come from the plan, a test set, a model's entry or the command line. A list of values makes
+// it a factor, which gives one variant for each value. Bundled models declare their settings, so names and types are checked
+// here. A custom model is a user's script, whose settings can be checked only once it runs.
 extension PlanFileReader {
     /// The settings for all models: the plan's, unless the command line replaces them, and then those of the command line.
     func commonSettings(_ fields: PlanFileFields, for models: [ChosenGenerator]) -> [GivenSetting] {
-        let given = commandLineSettings(for: models)
+        let givenOnCommandLine = commandLineSettings(for: models)
         // Bundled models keep the plan's value of a setting that only custom models are given.
-        let replaced = given.filter { !$0.isForCustomModels }.map(\.name)
-        let ownSettings = settings(
+        let replacedNames = givenOnCommandLine.filter { !$0.isForCustomModels }.map(\.name)
+        let planSettings = settings(
             in: fields, weightsField: "generator_weights", origin: .plan, for: models,
-            except: Set(replaced + givenValues.fixedSettings))
+            except: Set(replacedNames + givenValues.fixedSettings))
 
         guard !models.isEmpty || givenSettings.isEmpty else {
             problems.add(Self.noModelTakesOptions, at: PlanFileProblem.commandLine)
-            return ownSettings
+            return planSettings
         }
-        let declared = given.compactMap { setting -> GivenSetting? in
+        let checkedSettings = givenOnCommandLine.compactMap { setting -> GivenSetting? in
             if setting.isForCustomModels { return setting }
             if let option = Self.option(like: setting.name, of: models) {
                 return checked(setting, as: option)
@@ -28,14 +32,14 @@ extension PlanFileReader {
             problems.addUnknown("field", setting.name, models.settingNames, at: PlanFileProblem.commandLine)
             return nil
         }
-        let named = PlanOption.all.compactMap { option -> GivenSetting? in
+        let settingsWithOwnKey = PlanOption.all.compactMap { option -> GivenSetting? in
             guard PlanOption.settingNames.contains(option.name), let value = givenValues[option.name] else {
                 return nil
             }
             let setting = GivenSetting(option.key, .init(.text(value.text)), origin: .commandLine)
             return checked(setting, as: GeneratorOption(option.name, .text, help: ""))
         }
-        return ownSettings + declared + named
+        return planSettings + checkedSettings + settingsWithOwnKey
     }
 
     /// Returns the settings of the command line. `--generator-option` is restricted to custom models only if the plan also has
@@ -120,7 +124,8 @@ extension PlanFileReader {
         let types = models.compactMap(\.bundled)
         guard let name = types.compactMap({ $0.settingName(like: written) }).first else { return nil }
 
-        // One generator alone has its own choices.
+        // If several of the models have the setting, use the registry's common declaration. Otherwise the one model's declaration
+        // applies.
         let declared = types.compactMap { $0.settings.first { $0.name == name } }
         return declared.count > 1
             ? GeneratorRegistry.options.first { $0.option.name == name }?.option ?? declared[0]

@@ -5,6 +5,15 @@ import Samples
 import Yams
 
 // Reads the key `paper`, which lists the page, tables and figures that a finished sweep writes.
+//
+// ```yaml
+// paper:
+//   folder: paper/generated
+//   metrics: [fvd]
+//   tables: [main, { table: ablation, metrics: [flicker] }]
+// ```
+//
+// Keys next to `folder` are “common”: they apply to every table and figure that does not set them itself.
 extension PlanFileReader {
     /// The keys that can be set for one entry, or next to `folder` for all entries.
     private static let selectionKeys = [
@@ -29,11 +38,11 @@ extension PlanFileReader {
         if common.node("tables") == nil, common.node("figures") == nil, common.node("page") == nil {
             problems.add("paper: expected “page”, “tables” or “figures”, found none of them", at: node.line)
         }
-        for alike in (tables + figures).grouped(by: { $0.value.options.name.lowercased() })
-        where alike.count > 1 {
+        for namesakes in (tables + figures).grouped(by: { $0.value.options.name.lowercased() })
+        where namesakes.count > 1 {
             problems.add(
-                "paper: “\(alike[1].value.options.name)” is also on line \(alike[0].line); give one of them another “name”",
-                at: alike[1].line)
+                "paper: “\(namesakes[1].value.options.name)” is also on line \(namesakes[0].line); give one of them another “name”",
+                at: namesakes[1].line)
         }
 
         var items = tables + figures
@@ -106,10 +115,12 @@ extension PlanFileReader {
         request.categories = texts("categories")
         request.hidden = texts("hide")
         request.options.latex.caption = ownFields?.text("latex_caption")?.value
-        let both = [common, ownFields].compactMap(\.self)
-        request.renamings = both.flatMap { pairs("rename", in: $0, example: "my_model: Ours") }
-        request.latexNames = both.flatMap { pairs("latex", in: $0, example: "guidance: '$w$'") }
-        request.citations = both.flatMap { pairs("cite", in: $0, example: "SEINE: chen2023seine") }
+        let commonAndOwnFields = [common, ownFields].compactMap(\.self)
+        request.renamings = commonAndOwnFields.flatMap { pairs("rename", in: $0, example: "my_model: Ours") }
+        request.latexNames = commonAndOwnFields.flatMap { pairs("latex", in: $0, example: "guidance: '$w$'") }
+        request.citations = commonAndOwnFields.flatMap {
+            pairs("cite", in: $0, example: "SEINE: chen2023seine")
+        }
         if kind == .table {
             // Common `marks` and `bold` go to the tables that have verdicts.
             let hasVerdicts = request.hasVerdicts

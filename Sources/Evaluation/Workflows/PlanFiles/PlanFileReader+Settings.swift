@@ -47,7 +47,7 @@ extension PlanFileReader {
     /// Reads `ablations`. Each row applies to the models that have its components.
     private func ablations(_ fields: PlanFileFields, _ generators: [NamedGenerator]) -> AblationRows? {
         guard let names = fields.texts("ablations") else { return nil }
-        // A custom model is asked when its variants are planned.
+        // The components of a custom model are known only once its script runs, so the rows are checked here only without one.
         let bundled = generators.compactMap { $0.choice.bundled?.descriptor.components }
         if bundled.count == generators.count {
             let ablatable = bundled.filter { !$0.isEmpty }.uniqued()
@@ -67,7 +67,8 @@ extension PlanFileReader {
             do {
                 variants = try AblationRows(name.value).variants(of: components)
             } catch {
-                // `--rows` gives all variants in one text, so that may have one twice.
+                // An entry can list several variants, as `--rows` does, and may repeat one. The error then says more exactly what
+                // is expected.
                 var expected = AblationRows.expected(of: components)
                 if case RunnerError.option(_, let expectation, _, _) = error { expected = expectation }
                 problems.add("ablations: expected \(expected), found “\(name.value)”", at: name.line)
@@ -90,13 +91,14 @@ extension PlanFileReader {
     private func metrics(_ fields: PlanFileFields) -> [String]? {
         var seen: Set<String> = []
         return fields.texts("metrics")?.map { name in
-            let isOurs = MetricRegistry.isGroup(name.value) || !MetricRegistry.ids(named: name.value).isEmpty
+            let isBuiltIn =
+                MetricRegistry.isGroup(name.value) || !MetricRegistry.ids(named: name.value).isEmpty
             let table = RatedMetric.isTable(path(name.value)) ? path(name.value) : nil
-            let program = isOurs ? nil : table ?? program(name.value)
+            let program = isBuiltIn ? nil : table ?? program(name.value)
             if program == nil, let advice = MetricRegistry.advice(onSignIn: name.value) {
                 problems.add(
                     "metrics: expected names without a sign, found “\(name.value)”. \(advice)", at: name.line)
-            } else if !isOurs, program == nil {
+            } else if !isBuiltIn, program == nil {
                 problems.addUnknown("metric", name.value, MetricRegistry.suggestedNames, at: name.line)
             }
             if !seen.insert(name.value).inserted {

@@ -5,7 +5,8 @@ import Foundation
 import Generators
 import Harness
 
-// Reads the `PlanOption`s. A value with a problem is noted and counts as absent.
+// Reads the keys that are also options of the command line, such as `seeds`, `limit` and `weights`. `PlanOption.all` declares
+// them. An invalid value is recorded in `problems`, and counts as absent.
 extension PlanFileReader {
     /// Returns the values that apply to all test sets. The settings of models are read with their `options` instead.
     func commonValues(_ fields: PlanFileFields) -> PlanValues {
@@ -57,6 +58,7 @@ extension PlanFileReader {
             return weights(Placed(value: text, line: entry.line), option.key).map {
                 .init(.text($0), line: entry.line)
             }
+        // The option takes a path or one of some keywords, and this is neither an existing path nor a pattern.
         case .besides(let words) where PathKind(at: full) == nil && !full.contains(where: "{*?[".contains):
             if words.contains(text) { return entry }
             let rule = entry.line == PlanFileProblem.commandLine ? "" : " (paths are relative to the plan)"

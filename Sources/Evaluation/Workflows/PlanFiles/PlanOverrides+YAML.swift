@@ -8,6 +8,10 @@ import Yams
 
 // Writes the values of the command line into a plan's YAML. Malformed parts of the plan stay as they are, for the reader to
 // report.
+//
+// `choosingEntries` applies `--model`, `--rows`, `--table`, `--data` and `--annotations` before the plan is read. `writingKeys`
+// adds the other options when the plan is printed or recorded. `--table 3` selects the test sets that fill table 3 of the
+// ConsistI2V paper.
 extension PlanOverrides {
     /// The plan with the chosen models and test sets, and with the places of their data.
     ///
@@ -53,13 +57,14 @@ extension PlanOverrides {
 
     private func entriesOfTables(among entries: [Node]) throws -> [Node] {
         let known = entries.compactMap { $0["table"]?.int }.uniqued()
-        if let odd = tables.first(where: { !known.contains($0) }) {
+        if let unknownTable = tables.first(where: { !known.contains($0) }) {
             throw RunnerError.option(
                 "--table",
                 expected: known.isEmpty
                     ? "a plan whose test sets have a “table”"
                     : "one of \(known.map(String.init).joined(separator: ", "))",
-                found: "\(odd)", advice: "`i2vbench sweep paper --table 3` runs the paper's ablation.")
+                found: "\(unknownTable)",
+                advice: "`i2vbench sweep paper --table 3` runs the paper's ablation.")
         }
         let chosen = entries.filter { tables.isEmpty || tables.contains($0["table"]?.int ?? 0) }
         guard hasCustomGenerator else { return chosen }
@@ -120,10 +125,10 @@ extension PlanValues {
     /// Returns the values that apply to one entry of `test_sets`. Options about the user's own files skip the built-in test
     /// sets. If the plan has only those, each gets the options and rejects them.
     func of(testSet entry: Node, among entries: [Node], testSetRegistry: TestSetRegistry) -> PlanValues {
-        func isOwn(_ entry: Node) -> Bool {
+        func isUserTestSet(_ entry: Node) -> Bool {
             ![.dataset, .procedural].contains(testSetRegistry.definition(of: entry)?.source)
         }
-        let takesAll = isOwn(entry) || !entries.contains(where: isOwn)
+        let takesAll = isUserTestSet(entry) || !entries.contains(where: isUserTestSet)
         return of { option in
             option.isOfTestSet && (takesAll || ![.files, .prompts, .images].contains(option.group))
         }

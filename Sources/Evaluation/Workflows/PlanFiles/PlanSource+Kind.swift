@@ -13,14 +13,14 @@ extension PlanSource {
 
         /// Classifies an argument. A file of the user's takes precedence over a built-in plan of the same name.
         package init(_ name: String) {
-            let found = FieldPattern(testSet: name) == nil ? PathKind(at: name) : .folder
-            if found == .file {
+            let pathKind = FieldPattern(testSet: name) == nil ? PathKind(at: name) : .folder
+            if pathKind == .file {
                 self = Self.isTable(name) ? .testSet : .file
             } else if PlanSource.bundled.contains(name.lowercased()) {
                 self = .bundled
             } else {
                 let looksLikeFile = name.contains("/") || Self.planEndings.contains(name.fileEnding)
-                self = found == nil && looksLikeFile ? .file : .testSet
+                self = pathKind == nil && looksLikeFile ? .file : .testSet
             }
         }
 
@@ -29,6 +29,8 @@ extension PlanSource {
         /// take seconds.
         private static let largestPlan = 1_000_000
 
+        /// Whether a file is a table of samples rather than a plan. Both can be YAML or JSON, so cheap tests of its name, words
+        /// and size come first, and it is parsed only if they do not decide.
         private static func isTable(_ file: String) -> Bool {
             if ManifestText.isTable(file), !planEndings.contains(file.fileEnding) { return true }
             guard let text = try? ManifestText.read(file) else { return false }
@@ -51,7 +53,7 @@ extension PlanSource {
             else { return false }
             let hasModels = record.field(["models"]) != nil
             record.fields.removeAll { field in
-                // A plan has these keys too, but with a path.
+                // `images` and `data` may hold the rows of a table. In a plan, which has `models`, they hold a path.
                 let mayHoldRows = !hasModels && ["images", "data"].contains(field.name)
                 return PlanFileReader.keys.contains(field.name) && !mayHoldRows
             }
@@ -59,7 +61,7 @@ extension PlanSource {
             do {
                 return try !document.records(idsMayNameFiles: true).isEmpty
             } catch TestSetError.definition {
-                // It has a list of files, and another list of the wrong length.
+                // Only a table causes this error: it has a list of files, and another list of a different length.
                 return true
             } catch {
                 return false

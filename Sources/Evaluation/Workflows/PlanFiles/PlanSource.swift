@@ -5,7 +5,10 @@ import Harness
 import Store
 import Yams
 
-/// A plan file, a plan that comes with the program, or a test set, with the values that replace its own.
+/// The argument of `sweep` or `ablate`, with the options of the command line that override it.
+///
+/// The argument is a plan file (`plan.yaml`), a bundled plan (`paper`), or a test set (`my-clips`), for which a small plan is
+/// made up. All three become YAML text. `read` turns that into a `Plan`, and `text` prints it with the overrides written in.
 package struct PlanSource: Sendable {
     /// The argument as the user gave it. A plan without a file of its own behaves like one in the working directory.
     package let name: String
@@ -58,7 +61,7 @@ package struct PlanSource: Sendable {
     /// Whether the plan, or one of its test sets, chooses ablations.
     private var hasAblations: Bool {
         get throws {
-            guard let fields = try written().mapping else { return false }
+            guard let fields = try parsedYAML().mapping else { return false }
             return fields["ablations"] != nil || fields.testSetEntries.contains { $0["ablations"] != nil }
         }
     }
@@ -98,20 +101,21 @@ package struct PlanSource: Sendable {
             root(testSetRegistry))
         if overrides.ablations != nil { plan.name += "-ablation" }
         plan.run.planText = try originalText()
-        plan.run.planValues = try Self.possiblePaths(in: written()).uniqued()
+        plan.run.planValues = try Self.possiblePaths(in: parsedYAML()).uniqued()
         plan.run.request = command(with: options)
         plan.run.directory = FileManager.default.currentDirectoryPath
         plan.changingOptions = overrides.affectingResults.commandOptions
 
-        let whole = withAllTables(beside: plan)
-        plan.command = whole.command(with: options)
+        let sourceOfAllTables = withAllTables(beside: plan)
+        plan.command = sourceOfAllTables.command(with: options)
         // Where no plan can express the options, the recorded command still has them.
-        plan.text = try (try? whole.text(testSetRegistry: testSetRegistry)) ?? originalText()
+        plan.text = try (try? sourceOfAllTables.text(testSetRegistry: testSetRegistry)) ?? originalText()
         guard !overrides.tables.isEmpty else { return plan }
 
-        // The data of the other tables may be missing.
+        // The test sets of the tables that `--table` skips stay in the plan, marked as not selected. Their data may be missing.
         let all =
-            try whole.reader(testSetRegistry, allowsMissingDatasets: true).draft(whole.root(testSetRegistry))?
+            try sourceOfAllTables.reader(testSetRegistry, allowsMissingDatasets: true).draft(
+                sourceOfAllTables.root(testSetRegistry))?
             .testSets ?? []
         let selected = plan.testSets
         plan.testSets = all.uniqued(by: \.name).map { testSet in
@@ -174,11 +178,11 @@ package struct PlanSource: Sendable {
     }
 
     private func root(_ testSetRegistry: TestSetRegistry) throws -> Node {
-        try overrides.choosingEntries(of: written(), testSetRegistry: testSetRegistry)
+        try overrides.choosingEntries(of: parsedYAML(), testSetRegistry: testSetRegistry)
     }
 
     /// Returns the plan's YAML, with synonyms such as `suites` renamed to the keys that the reader knows.
-    private func written() throws -> Node {
+    private func parsedYAML() throws -> Node {
         let root = try YAMLReader.compose(originalText(), file: name)
         var plan = try renaming(PlanFileReader.synonyms, in: root)
         for (list, names) in ["test_sets": ["suite": "test_set"], "models": ["system": "model"]] {

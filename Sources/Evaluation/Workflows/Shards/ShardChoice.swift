@@ -5,13 +5,19 @@ import Store
 
 /// Chooses the shards to merge from a results folder, which may hold shards of several plans and of several divisions, such as
 /// `1-of-2` next to `1-of-4`.
+///
+/// A shard is one job's part of a sweep, and a division is all shards with the same total count. The first of these is chosen:
+///
+/// 1. the newest division whose shards have all finished the current plan;
+/// 2. the shards of the last Slurm submission, unless it was for another plan and some shard has begun the current one;
+/// 3. the newest division that has begun the current plan, or else the newest of all.
 struct ShardChoice {
     private struct Candidate {
         var folder: String
         /// The shard that the folder holds, if any.
         var shard: ShardRecord?
         var hasPlan = false
-        var requested = 0.0
+        var requestTime = 0.0
     }
 
     let folders: [String]
@@ -20,22 +26,23 @@ struct ShardChoice {
     init(in results: SweepFolder, for plans: [RunPlan]) throws {
         let hashes = Set(try plans.map { try $0.hash })
         let candidates = try results.shardFolders.map { try Self.candidate($0, hashes) }
-        let newestFirst = candidates.filter { $0.shard != nil }.sorted { $0.requested > $1.requested }
+        let newestFirst = candidates.filter { $0.shard != nil }.sorted { $0.requestTime > $1.requestTime }
         let divisions = newestFirst.grouped(by: \.shard?.count)
-        let complete = divisions.first { division in
+        let completeDivision = divisions.first { division in
             let finished = division.filter { $0.hasPlan && $0.shard?.finished != nil }
             return Set(finished.map(\.shard?.position)).count == division[0].shard?.count
         }
-        let begun = divisions.first { $0.contains(where: \.hasPlan) }
+        let begunDivision = divisions.first { $0.contains(where: \.hasPlan) }
 
         // Without a complete division, the merge says what the most likely one lacks.
         let submission = try? SlurmCluster.submission(in: results)
-        let isSubmitted = begun == nil || submission?.planHashes.map(Set.init) ?? hashes == hashes
+        let submittedHashes = submission?.planHashes.map(Set.init) ?? hashes
+        let prefersSubmission = begunDivision == nil || submittedHashes == hashes
         let chosen: [String]
-        if complete == nil, isSubmitted, let submission {
+        if completeDivision == nil, prefersSubmission, let submission {
             chosen = submission.folders(in: results).map(\.path)
         } else {
-            let division = complete?.filter(\.hasPlan) ?? begun ?? divisions.first ?? []
+            let division = completeDivision?.filter(\.hasPlan) ?? begunDivision ?? divisions.first ?? []
             chosen = results.shardFolders.filter(division.map(\.folder).contains)
         }
         folders = chosen
@@ -50,7 +57,7 @@ struct ShardChoice {
         return Candidate(
             folder: path, shard: try store.shard(),
             hasPlan: hashes.isSubset(of: try store.runs().map { try $0.decodedPlan().hash }),
-            requested: try store.lastExperiment()?.requested ?? 0)
+            requestTime: try store.lastExperiment()?.requested ?? 0)
     }
 
     /// Names the folders that were not chosen; nil if there are none.

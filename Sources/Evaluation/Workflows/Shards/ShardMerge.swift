@@ -9,6 +9,10 @@ import SourceCommit
 import Store
 
 /// Merges the shards of a plan into one store, as if one process had computed everything.
+///
+/// A shard is one job's part of a sweep, made with `--shard 2/4`, and has its own folder and database. The merge first checks
+/// that all shards agree with each other and with the plan, and that each is there once and has finished. It then copies their
+/// rows, and links or copies their videos.
 public struct ShardMerge {
     private let plans: [RunPlan]
     private let planFile: String
@@ -46,7 +50,9 @@ public struct ShardMerge {
     ///   - planFile: what errors call them.
     ///   - codeVersion: the version that must have made the shards; nil for any, if it is the same for all.
     public init(_ plans: [RunPlan], planFile: String, folders: [String], codeVersion: String? = nil) {
-        (self.plans, self.planFile, self.codeVersion) = (plans, planFile, codeVersion)
+        self.plans = plans
+        self.planFile = planFile
+        self.codeVersion = codeVersion
         self.folders = folders.map { SweepFolder($0) }
     }
 
@@ -65,8 +71,8 @@ public struct ShardMerge {
         if let jobs = try? SlurmCluster.submission(in: target), jobs.folders(in: target) == folders {
             parts = try check(submitted: jobs, in: target)
         } else {
-            let merged = try Self.versions(in: target)
-            parts = try check { !merged.contains($0) }
+            let versionsAlreadyMerged = try Self.versions(in: target)
+            parts = try check { !versionsAlreadyMerged.contains($0) }
         }
         var libraries: [String: LibraryVersions] = [:]
         for part in parts {
@@ -127,7 +133,8 @@ public struct ShardMerge {
             guard let submitted = SlurmCluster.submissionDate(in: target) else {
                 throw error
             }
-            try reject { $0.lastSaved ?? submitted < submitted }
+            // A shard that has saved nothing since the submission holds older results, which explains the difference.
+            try reject { ($0.lastSaved ?? submitted) < submitted }
             throw error
         }
     }
@@ -142,9 +149,10 @@ public struct ShardMerge {
 
     /// Reads all shards, and checks them against each other and against the plan.
     ///
-    /// - Parameter counts: whether work by another version than the shard's last one is held against the shard.
-    private func check(earlierVersion counts: (String) -> Bool) throws -> [Part] {
-        let parts = try folders.map { try part($0, earlierVersion: counts) }
+    /// - Parameter mustMatch: a shard may have reused work of an earlier version of i2vbench. This says whether that version is
+    ///   included when the versions of the shards are compared.
+    private func check(earlierVersion mustMatch: (String) -> Bool) throws -> [Part] {
+        let parts = try folders.map { try part($0, earlierVersion: mustMatch) }
         guard let first = parts.first else {
             throw RunnerError.shards("no shards", advice: "Name the folder of every shard.")
         }
@@ -174,7 +182,7 @@ public struct ShardMerge {
         return parts
     }
 
-    private func part(_ folder: SweepFolder, earlierVersion counts: (String) -> Bool) throws -> Part {
+    private func part(_ folder: SweepFolder, earlierVersion mustMatch: (String) -> Bool) throws -> Part {
         let database = try programs?.database(at: folder.store, ofShard: folder.path) ?? folder.store
         let store = try Store(path: database, access: .readOnly)
         defer { try? store.close() }
@@ -184,32 +192,35 @@ public struct ShardMerge {
                 advice: "Create shards with `i2vbench sweep PLAN --shard i/n`.")
         }
         // The newest first: a plan that has changed since leaves its earlier runs in the store.
-        let known = try store.runsByRequest().map(store.run).map { ($0, try $0.decodedPlan()) }
-        let hashes = try known.map { try $0.1.hash }
+        let storedRuns = try store.runsByRequest().map(store.run).map { ($0, try $0.decodedPlan()) }
+        let hashes = try storedRuns.map { try $0.1.hash }
         let runs = try plans.map { plan in
+            // Prefer a run of the same plan. Otherwise take one of the same test set, so that an error can name the difference.
             let hash = try plan.hash
             let matching = hashes.indices.filter { hashes[$0] == hash }
-            let sameIndex =
-                matching.first { known[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
+            let indexByHash =
+                matching.first { storedRuns[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
                 ?? matching.first
-            let named = known.firstIndex { $0.1.invocation.reportFolder == plan.invocation.reportFolder }
+            let indexByName = storedRuns.firstIndex {
+                $0.1.invocation.reportFolder == plan.invocation.reportFolder
+            }
             guard
-                let index = sameIndex ?? named
-                    ?? known.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
+                let index = indexByHash ?? indexByName
+                    ?? storedRuns.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
             else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the test sets",
                     first: plans.map(\.testSet.id).joined(separator: ", "),
-                    second: known.reversed().map(\.1.testSet.id).uniqued().joined(separator: ", "))
+                    second: storedRuns.reversed().map(\.1.testSet.id).uniqued().joined(separator: ", "))
             }
-            let (record, found) = known[index]
+            let (record, found) = storedRuns[index]
             if found.testSet.hash != plan.testSet.hash,
                 let today = zip(plans, inputs).first(where: { $0.0 == plan })?.1
             {
                 try requireSameFiles(today, as: RunInputs(run: record.id, in: store), of: folder)
             }
             let versions = Set(try store.engines(run: record.id).map(\.code))
-                .filter { $0 == record.codeVersion || counts($0) }
+                .filter { $0 == record.codeVersion || mustMatch($0) }
             return Run(
                 plan: found, versions: versions.isEmpty ? [record.codeVersion] : versions,
                 isInterrupted: record.state == .interrupted, libraries: record.libraries,
@@ -230,7 +241,8 @@ public struct ShardMerge {
 
     /// Checks that all shards belong to one division, and that each of its shards is there once and is finished.
     private func requireEveryShard(_ parts: [Part]) throws {
-        let (first, count) = (parts[0], parts[0].shard.count)
+        let first = parts[0]
+        let count = first.shard.count
         if let other = parts.first(where: { $0.shard.count != count }) {
             throw RunnerError.shards(
                 "\(first.folder.path) is one of \(count) shards, \(other.folder.path) one of \(other.shard.count)",
@@ -238,16 +250,15 @@ public struct ShardMerge {
                     + "\(first.folder.path) …`.")
         }
         for position in 1...count {
-            let same = parts.filter { $0.shard.position == position }
-            let (name, command) = (
-                "shard \(position)/\(count)", "i2vbench sweep \(planFile) --shard \(position)/\(count)"
-            )
-            guard let only = same.first else {
+            let partsAtPosition = parts.filter { $0.shard.position == position }
+            let name = "shard \(position)/\(count)"
+            let command = "i2vbench sweep \(planFile) --shard \(position)/\(count)"
+            guard let only = partsAtPosition.first else {
                 throw RunnerError.shards("\(name) is missing", advice: "Run `\(command)`.")
             }
-            guard same.count == 1 else {
+            guard partsAtPosition.count == 1 else {
                 throw RunnerError.shards(
-                    "\(name) is given twice: \(same.map(\.folder.path).joined(separator: " and "))",
+                    "\(name) is given twice: \(partsAtPosition.map(\.folder.path).joined(separator: " and "))",
                     advice: "Name one of them.")
             }
             guard only.shard.finished != nil, !only.runs.contains(where: \.isInterrupted) else {
@@ -315,7 +326,8 @@ extension ShardMerge {
     private func requireSame(_ plans: [RunPlan], _ name: String, _ part: Part) throws {
         for (plan, run) in zip(plans, part.runs) {
             for (what, text) in Self.aspects {
-                let (first, second) = (try text(plan), try text(run.plan))
+                let first = try text(plan)
+                let second = try text(run.plan)
                 guard first == second else {
                     throw RunnerError.unlike(name, part.folder.path, what: what, first: first, second: second)
                 }

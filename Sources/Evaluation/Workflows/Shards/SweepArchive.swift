@@ -6,8 +6,9 @@ import Synchronization
 
 /// Backs up results from temporary disks, such as the local disk of a cluster node.
 ///
-/// The backup is a whole store with its videos at any moment, so work that was killed goes on from the last one, on any machine.
-/// Nothing is deleted on either side: the backup is merged into the results before it is written again.
+/// The backup (`--save-to`) is always a complete results folder, with a database and its videos. A killed job can therefore
+/// resume from it on any machine. Nothing is deleted on either side: if the backup has changed, it is merged into the local
+/// results before it is written again.
 package final class SweepArchive: Sendable {
     package struct Settings: Sendable {
         package var folder: SweepFolder
@@ -23,14 +24,15 @@ package final class SweepArchive: Sendable {
     private struct State {
         let start = ProcessInfo.processInfo.systemUptime
         var lastSave = ProcessInfo.processInfo.systemUptime
-        /// The backup's store as this process last read or wrote it.
-        var known: FileStamp?
+        /// The stamp of the backup's database when this process last read or wrote it. Another stamp means that another process
+        /// has changed it.
+        var lastSeenBackup: FileStamp?
         /// The local videos that this process has put into the backup or found there. They are not read again.
         var savedVideos: Set<FileStamp> = []
     }
 
-    private let work: SweepFolder
-    private let saved: SweepFolder
+    private let localFolder: SweepFolder
+    private let backupFolder: SweepFolder
     private let interval: Double
     private let plans: [RunPlan]
     private let part: RunPart
@@ -41,17 +43,18 @@ package final class SweepArchive: Sendable {
     /// - Parameter work: the results folder in which the work is done.
     /// - Throws: `RunnerError.option` if the backup would be the results themselves.
     package init(of work: SweepFolder, _ settings: Settings, plans: [RunPlan], part: RunPart) throws {
-        self.work = work
-        self.saved = settings.folder
+        localFolder = work
+        self.backupFolder = settings.folder
         self.interval = settings.interval
         self.plans = plans
         self.part = part
         func real(_ path: String) -> String {
             URL(fileURLWithPath: path).resolvingSymlinksInPath().path + "/"
         }
-        if real(saved.path) == real(work.path) || real(saved.path).hasPrefix(real(work.videos)) {
+        if real(backupFolder.path) == real(work.path) || real(backupFolder.path).hasPrefix(real(work.videos))
+        {
             throw RunnerError.option(
-                "--save-to", expected: "another folder than the results", found: saved.path,
+                "--save-to", expected: "another folder than the results", found: backupFolder.path,
                 advice: "Choose a folder on a disk that outlives this one.")
         }
     }
@@ -61,8 +64,8 @@ package final class SweepArchive: Sendable {
     /// - Parameter store: the local results, if there are any.
     /// - Throws: `RunnerError.shards`.
     package func check(beside store: Store?) throws {
-        guard FileManager.default.fileExists(atPath: saved.store) else { return }
-        let backup = try Store(path: saved.store, access: .readOnly)
+        guard FileManager.default.fileExists(atPath: backupFolder.store) else { return }
+        let backup = try Store(path: backupFolder.store, access: .readOnly)
         defer { try? backup.close() }
         let runs = try backup.runs()
         guard !runs.isEmpty else { return }
@@ -70,19 +73,19 @@ package final class SweepArchive: Sendable {
         let hashes = try plans.map { try $0.hash } + (store?.runs().map(\.planHash) ?? [])
         let files = plans.compactMap(\.planFile)
         // A plan that was edited since is known by its file.
-        let theirs = try runs.map { try $0.decodedPlan() }
+        let backupPlans = try runs.map { try $0.decodedPlan() }
         guard
             runs.contains(where: { hashes.contains($0.planHash) })
-                || theirs.compactMap(\.planFile).contains(where: files.contains)
+                || backupPlans.compactMap(\.planFile).contains(where: files.contains)
         else {
             throw RunnerError.shards(
-                "\(saved.path) holds the results of another plan (\(theirs[theirs.count - 1].command))",
+                "\(backupFolder.path) holds the results of another plan (\(backupPlans[backupPlans.count - 1].command))",
                 advice: advice)
         }
         let found = try backup.shard().map { try Shard(position: $0.position, of: $0.count) }
         guard found == part.shard else {
             throw RunnerError.shards(
-                "\(saved.path) is the backup of \(Shard.title(of: found)), not of \(Shard.title(of: part.shard))",
+                "\(backupFolder.path) is the backup of \(Shard.title(of: found)), not of \(Shard.title(of: part.shard))",
                 advice: advice)
         }
     }
@@ -90,11 +93,12 @@ package final class SweepArchive: Sendable {
     /// Merges the backup into the results, unless this process has seen it as it is. Returns what to tell the user.
     @discardableResult
     package func restore(into store: Store) throws -> String? {
-        guard let stamp = FileStamp(path: saved.store), stamp != state.withLock(\.known) else { return nil }
+        guard let stamp = FileStamp(path: backupFolder.store), stamp != state.withLock(\.lastSeenBackup)
+        else { return nil }
         try check(beside: store)
         let note = try merge(into: store)
         state.withLock {
-            $0.known = stamp
+            $0.lastSeenBackup = stamp
             // Another process may have changed the backup's videos, too.
             $0.savedVideos = []
         }
@@ -104,22 +108,24 @@ package final class SweepArchive: Sendable {
     private func merge(into store: Store) throws -> String? {
         guard try !store.runs().isEmpty else {
             try replaceContents(of: store)
-            return "resuming from \(saved.path)"
+            return "resuming from \(backupFolder.path)"
         }
         let before = try Self.progress(of: store)
         do {
-            if try !store.copy(.backup, from: saved.store) { _ = try saved.setStoreAside() }
+            if try !store.copy(.backup, from: backupFolder.store) { _ = try backupFolder.setStoreAside() }
         } catch StoreError.differs {
             return try keepBoth(store)
         }
-        try store.record(saved.videoDirectory.placeFiles(in: work.videoDirectory, linking: false))
-        return try Self.progress(of: store) > before ? "resuming from \(saved.path)" : nil
+        try store.record(
+            backupFolder.videoDirectory.placeFiles(in: localFolder.videoDirectory, linking: false))
+        return try Self.progress(of: store) > before ? "resuming from \(backupFolder.path)" : nil
     }
 
     private func replaceContents(of store: Store) throws {
         // The videos are copied first, because a database must not name videos that are not there.
-        let renamed = try saved.videoDirectory.placeFiles(in: work.videoDirectory, linking: false)
-        try store.replaceContents(with: saved.store)
+        let renamed = try backupFolder.videoDirectory.placeFiles(
+            in: localFolder.videoDirectory, linking: false)
+        try store.replaceContents(with: backupFolder.store)
         try store.record(renamed)
     }
 
@@ -127,13 +133,14 @@ package final class SweepArchive: Sendable {
     private func saveVideos(of store: Store) throws -> [Store.RenamedFile] {
         let known = state.withLock(\.savedVideos)
         let stamps = Dictionary(
-            uniqueKeysWithValues: work.videoDirectory.files.map {
-                ($0, FileStamp(path: "\(work.videos)/\($0)"))
+            uniqueKeysWithValues: localFolder.videoDirectory.files.map {
+                ($0, FileStamp(path: "\(localFolder.videos)/\($0)"))
             })
-        let fresh = stamps.filter { $0.value.map(known.contains) != true }.keys.sorted()
-        let renamed = try work.videoDirectory.placeFiles(fresh, in: saved.videoDirectory, linking: false)
+        let unsavedFiles = stamps.filter { $0.value.map(known.contains) != true }.keys.sorted()
+        let renamed = try localFolder.videoDirectory.placeFiles(
+            unsavedFiles, in: backupFolder.videoDirectory, linking: false)
         // The backup gets a copy of this store, so a video needs the same name on both sides.
-        try work.addNames(of: renamed)
+        try localFolder.addNames(of: renamed)
         try store.record(renamed)
         state.withLock { $0.savedVideos = Set(stamps.values.compactMap(\.self)) }
         return renamed
@@ -142,18 +149,18 @@ package final class SweepArchive: Sendable {
     /// Resolves a conflict in which both sides have the same video with different bytes, as two GPUs may produce. The side with
     /// more work goes on, and the other is kept under another name.
     private func keepBoth(_ store: Store) throws -> String {
-        let start = "\(work.path) and \(saved.path) have different versions of the same videos"
-        let backup = try Store(path: saved.store, access: .readOnly)
+        let start = "\(localFolder.path) and \(backupFolder.path) have different versions of the same videos"
+        let backup = try Store(path: backupFolder.store, access: .readOnly)
         defer { try? backup.close() }
         // Once work has begun here, its store cannot be exchanged.
-        let mayReplace = state.withLock { $0.known == nil }
+        let mayReplace = state.withLock { $0.lastSeenBackup == nil }
         guard mayReplace, try Self.progress(of: backup) > Self.progress(of: store) else {
-            let kept = try saved.setStoreAside()
-            try saved.setVideosAside(unlikeThoseOf: work)
+            let kept = try backupFolder.setStoreAside()
+            try backupFolder.setVideosAside(unlikeThoseOf: localFolder)
             return "\(start); continuing with the local results and keeping the backup as \(kept)"
         }
-        let kept = try work.setStoreAside()
-        try work.setVideosAside(unlikeThoseOf: saved)
+        let kept = try localFolder.setStoreAside()
+        try localFolder.setVideosAside(unlikeThoseOf: backupFolder)
         try replaceContents(of: store)
         return "\(start); resuming from the backup, which has more, and keeping the local results as \(kept)"
     }
@@ -169,18 +176,18 @@ package final class SweepArchive: Sendable {
     package func save(_ store: Store) throws {
         state.withLock {
             $0.lastSave = ProcessInfo.processInfo.systemUptime
-            $0.known = $0.known ?? FileStamp(path: saved.store, text: "")
+            $0.lastSeenBackup = $0.lastSeenBackup ?? FileStamp(path: backupFolder.store, text: "")
         }
         try restore(into: store)
-        try RunnerError.makeFolder(saved.path)
+        try RunnerError.makeFolder(backupFolder.path)
 
         // Other threads keep finishing videos, so the files are listed after the snapshot that refers to them. A renamed
         // video needs a new snapshot.
         var isSaved = false
         while !isSaved {
-            isSaved = try store.copy(to: saved.store) { try saveVideos(of: store).isEmpty }
+            isSaved = try store.copy(to: backupFolder.store) { try saveVideos(of: store).isEmpty }
         }
-        state.withLock { $0.known = FileStamp.current(saved.store) }
+        state.withLock { $0.lastSeenBackup = FileStamp.current(backupFolder.store) }
     }
 
     /// Writes the backup if its time has come. The first ones come at doubling intervals, so that results and failures can be

@@ -4,8 +4,12 @@ import Harness
 import Store
 
 /// The shards of a results folder whose results its own store does not have yet.
+///
+/// A shard is one job's part of a sweep, in `shards/2-of-4/`. Until `i2vbench merge` has run, commands such as `show` use this
+/// type to read the shards together with the main database. A shard counts as merged if the main database has a later experiment,
+/// or current results for all its plans.
 package struct UnmergedShards: Sendable, Equatable {
-    private struct Saved: Equatable {
+    private struct FolderState: Equatable {
         var folder: SweepFolder
         var date: Date
         /// The time at which its last experiment was requested, as in `ExperimentRecord`.
@@ -17,29 +21,29 @@ package struct UnmergedShards: Sendable, Equatable {
 
     private let folder: SweepFolder
     /// The shards, in the order in which they were requested.
-    private let shards: [Saved]
+    private let shards: [FolderState]
 
     /// Returns nil if the folder has no unmerged shards.
     package init?(in path: String) throws {
         folder = SweepFolder(path)
-        var pending = try folder.shardFolders.map(SweepFolder.init).compactMap(Self.saved)
-        if !pending.isEmpty, let merged = try Self.saved(folder) {
-            pending.removeAll {
+        var unmerged = try folder.shardFolders.map(SweepFolder.init).compactMap(Self.saved)
+        if !unmerged.isEmpty, let merged = try Self.saved(folder) {
+            unmerged.removeAll {
                 $0.requested < merged.requested || $0.plans.isSubset(of: merged.currentPlans)
             }
         }
-        guard !pending.isEmpty else { return nil }
-        shards = pending.sorted { $0.requested < $1.requested }
+        guard !unmerged.isEmpty else { return nil }
+        shards = unmerged.sorted { $0.requested < $1.requested }
     }
 
     /// Reads the state of a folder's last experiment, or returns nil for a folder without results.
-    private static func saved(_ folder: SweepFolder) throws -> Saved? {
+    private static func saved(_ folder: SweepFolder) throws -> FolderState? {
         guard let date = folder.lastSaved else { return nil }
         let store = try Store(path: folder.store, access: .readOnly)
         defer { try? store.close() }
         guard let experiment = try store.lastExperiment() else { return nil }
 
-        var saved = Saved(folder: folder, date: date, requested: experiment.requested)
+        var saved = FolderState(folder: folder, date: date, requested: experiment.requested)
         for testSet in experiment.testSets where testSet.status != .outdated {
             guard let run = testSet.run else { continue }
             let plan = try store.run(run).decodedPlan().version.key

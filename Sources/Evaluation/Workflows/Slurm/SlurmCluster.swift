@@ -14,7 +14,7 @@ package enum SlurmCluster {
         package var report: String
         package var shards: Int
         var plan: String
-        /// This and the following are missing in the records of earlier versions.
+        /// The command that submits the plan again. Records of earlier versions lack this and the following properties.
         var command: String?
         var planHashes: [String]?
         /// The number of videos of each shard, and how many of them the results folder had already.
@@ -110,7 +110,7 @@ package enum SlurmCluster {
     package static func submit(_ request: Request, for folder: SweepFolder) throws -> Submission {
         try RunnerError.makeFolder(folder.jobs)
         let previous = try recordedSubmission(in: folder)
-        let earlier = try previous.map(activeJobs) ?? []
+        let activeEarlierJobs = try previous.map(activeJobs) ?? []
         let arrayScript = "\(folder.jobs)/array.sh"
         let reportScript = "\(folder.jobs)/report.sh"
         for script in [arrayScript, reportScript] { try requireOwn(script) }
@@ -125,10 +125,11 @@ package enum SlurmCluster {
         var submission = Submission(array: "", report: "", shards: request.tasks, plan: request.plan)
         submission.command = request.command
         submission.planHashes = try request.previews.map { try $0.plan.hash }
-        submission.waitsFor = earlier
+        submission.waitsFor = activeEarlierJobs
         try countVideos(of: request.previews, in: &submission)
         do {
-            let array = try SlurmClient().submit(request.arrayScript, at: arrayScript, after: earlier)
+            let array = try SlurmClient().submit(
+                request.arrayScript, at: arrayScript, after: activeEarlierJobs)
             submission.array = array.number
             submission.cluster = array.cluster
         } catch let failure as SlurmClient.SubmitFailure {
@@ -136,19 +137,20 @@ package enum SlurmCluster {
                 failure, job: "job array",
                 ifRejected: "Nothing was submitted. `--dry-run` prints the scripts.")
         }
-        if let previous, !earlier.isEmpty, previous.cluster != submission.cluster {
+        if let previous, !activeEarlierJobs.isEmpty, previous.cluster != submission.cluster {
             let isCancelled = submission.client.cancel(submission.array)
             throw RunnerError.slurm(
                 command: "sbatch", found: "the tasks cannot wait for this folder's jobs on another cluster",
                 advice: fate(ofArray: submission, isCancelled: isCancelled)
-                    + " Submit to the same cluster, or end those jobs with `\(previous.cancelCommand(earlier))`."
+                    + " Submit to the same cluster, or end those jobs with `\(previous.cancelCommand(activeEarlierJobs))`."
             )
         }
         do {
             submission.report = try submission.client
                 .submit(request.reportScript, at: reportScript, after: [submission.array]).number
         } catch let failure as SlurmClient.SubmitFailure {
-            // Tasks whose results nobody would join are not left in the queue. If they stay, the next ones must wait for them.
+            // Without a report job, nothing would merge the shards, so cancel the array. If that fails, record it, so that the
+            // next submission waits for it.
             let isCancelled = submission.client.cancel(submission.array)
             if !isCancelled { try save(submission, in: folder) }
             throw error(

@@ -3,6 +3,9 @@ import Harness
 import Store
 
 /// The progress of a plan's last submission, from Slurm's queue and the tasks' backups, with advice on what to do next.
+///
+/// A submission is a job array with one task for each shard of the sweep, and a report job that merges the shards. Each task
+/// backs up its results regularly, and writes its exit code to a file, because Slurm soon forgets a job that has ended.
 package struct SlurmStatus: Sendable, Hashable, Codable {
     package struct Task: Sendable, Hashable, Codable {
         /// Shard number, starting at 1.
@@ -36,10 +39,11 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
     package var plannedVideos: Int
     package var finishedVideos: Int
     package var failedVideos: Int
-    /// The first reason of a task, or why the merge failed.
+    /// The error of the first task that has one, or else why the merge failed.
     package var reason: String?
-    /// The log that has the reason, or else the one that tells most.
+    /// The log of the first task that has an error or has not completed, or else that of the report job.
     package var log: String
+    /// The advice on what to do next.
     package var next = ""
     /// Whether the reports are written and nothing is missing from them.
     package var isComplete: Bool
@@ -81,10 +85,10 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
         finishedVideos = tasks.map(\.videos).reduce(0, +)
         failedVideos = tasks.map(\.failedVideos).reduce(0, +)
         isComplete = merge.state == "COMPLETED" && exitCode != 2 && failedVideos == 0
-        let telling = tasks.first { $0.reason != nil } ?? tasks.first { $0.state != "COMPLETED" }
-        log = telling?.log ?? folder.jobs + "/report.log"
-        reason = telling?.reason
-        if telling == nil, merge.state == "FAILED" { reason = Self.lastError(in: log) }
+        let troubledTask = tasks.first { $0.reason != nil } ?? tasks.first { $0.state != "COMPLETED" }
+        log = troubledTask?.log ?? folder.jobs + "/report.log"
+        reason = troubledTask?.reason
+        if troubledTask == nil, merge.state == "FAILED" { reason = Self.lastError(in: log) }
         next = nextStep(
             jobs, in: folder, isActive: merge.isActive || queue.values.contains(where: \.isActive))
     }
@@ -128,6 +132,7 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
         if let queued, !["COMPLETED", "FAILED"].contains(queued.state) {
             return JobState(state: queued.state, note: note)
         }
+        // 2 means that some videos or scores are missing. 130 and 143 mean that a signal has ended the task.
         switch exitCode {
         case 0, 2: return JobState(state: "COMPLETED", note: note)
         case 130, 143: return JobState(state: "CANCELLED", note: note)
@@ -153,7 +158,7 @@ extension SlurmStatus.Task {
         defer { try? store.close() }
         let testSets = try store.lastExperiment()?.testSets ?? []
         let runs = try testSets.filter { $0.status != .outdated }.compactMap(\.run).map(store.run)
-        // A task of the submission before has saved while this one was waiting for it.
+        // This task has not started, so a backup of other plans comes from the previous submission's task. Ignore it.
         if state == "PENDING", let hashes = jobs.planHashes, hashes != runs.map(\.planHash) { return }
         var division = ShardDivision()
         var runVideos: [RunVideo] = []

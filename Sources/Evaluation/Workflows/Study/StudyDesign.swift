@@ -19,28 +19,32 @@ struct StudyDesign {
 
     func tasks() -> [[BlindStudy.Task]] {
         var random = SplitMix64(seed: seed)
-        var assigned = Array(repeating: [Int](), count: raters)
-        var shared = Array(repeating: Array(repeating: 0, count: raters), count: raters)
+        var itemsByRater = Array(repeating: [Int](), count: raters)
+        var sharedItemCounts = Array(repeating: Array(repeating: 0, count: raters), count: raters)
         for item in random.permutation(items.count) {
-            var chosen: [Int] = []
+            var chosenRaters: [Int] = []
             let order = random.permutation(raters)
             for _ in 0..<min(perItem, raters) {
-                let next = order.filter { !chosen.contains($0) }.min { one, other in
-                    func burden(_ rater: Int) -> (Int, Int) {
-                        (assigned[rater].count, chosen.reduce(0) { $0 + shared[rater][$1] })
+                // Take the rater with the fewest items, and among those the one who shares the fewest with this item's raters.
+                let next = order.filter { !chosenRaters.contains($0) }.min { one, other in
+                    func load(_ rater: Int) -> (Int, Int) {
+                        (
+                            itemsByRater[rater].count,
+                            chosenRaters.reduce(0) { $0 + sharedItemCounts[rater][$1] }
+                        )
                     }
-                    return burden(one) < burden(other)
+                    return load(one) < load(other)
                 }
                 guard let next else { break }
-                for other in chosen {
-                    shared[next][other] += 1
-                    shared[other][next] += 1
+                for other in chosenRaters {
+                    sharedItemCounts[next][other] += 1
+                    sharedItemCounts[other][next] += 1
                 }
-                assigned[next].append(item)
-                chosen.append(next)
+                itemsByRater[next].append(item)
+                chosenRaters.append(next)
             }
         }
-        return assigned.enumerated().map { pages(of: $0, $1, &random) }
+        return itemsByRater.enumerated().map { pages(of: $0, $1, &random) }
     }
 
     private func pages(of rater: Int, _ raterTasks: [Int], _ random: inout SplitMix64) -> [BlindStudy.Task] {

@@ -9,6 +9,9 @@ import Store
 import Studies
 
 /// Creates a user study from the videos of some runs: it draws the samples, writes anonymous clips and assigns them to raters.
+///
+/// An “item” is the clips that a rater sees on one page. An attention check is a page with a good clip and corrupted copies of
+/// it, which shows whether the rater is really looking.
 package struct StudyMaker {
     package var form = BlindStudy.Form.best
     package var words: StudyWords
@@ -16,7 +19,9 @@ package struct StudyMaker {
     package var variantNames: [String] = []
     package var samples = 60
     package var raters = 10
+    /// The number of raters who see each item.
     package var ratings = 3
+    /// The number of attention checks for each rater.
     package var checks = 4
     package var seed: UInt64 = 0
     /// The folder of real clips for attention checks. If it is nil, the runs' real clips are used, or else videos of the study.
@@ -54,19 +59,23 @@ package struct StudyMaker {
         try RunnerError.makeFolder(clips.folder.path)
         let items = try drawn.flatMap { sample in
             let numbers = try clips.write(sample)
-            return form == .pairs
-                ? numbers.indices.flatMap { one in (0..<one).map { [numbers[$0], numbers[one]] } } : [numbers]
+            guard form == .pairs else { return [numbers] }
+            // Every two models get a page of their own.
+            return numbers.indices.flatMap { second in
+                (0..<second).map { first in [numbers[first], numbers[second]] }
+            }
         }
-        let good = try goodClips(joined, drawn)
-        let checked = try good.prefix(checks == 0 ? 0 : max(3, min(Self.mostChecks, raters))).enumerated().map
-        {
-            try clips.writeCheck($1, others: form == .pairs ? 1 : max(1, chosen.count - 1), number: $0)
+        let goodPaths = try goodClips(joined, drawn)
+        let checkCount = checks == 0 ? 0 : max(3, min(Self.mostChecks, raters))
+        let corruptedCopies = form == .pairs ? 1 : max(1, chosen.count - 1)
+        let checked = try goodPaths.prefix(checkCount).enumerated().map { number, path in
+            try clips.writeCheck(path, others: corruptedCopies, number: number)
         }
-        try clips.level()
+        try clips.padToEqualSizes()
         let design = StudyDesign(
             items: items, checks: checked, raters: raters, perItem: ratings, checksPerRater: checks,
             seed: seed)
-        // Few samples keep only some raters busy.
+        // With few samples, some raters get no pages. They are left out.
         let study = BlindStudy(
             form: form, words: words, sources: runs.map { $0.report.source(home: $0.home, from: folder) },
             variantIDs: chosen, clips: clips.clips, raters: design.tasks().filter { !$0.isEmpty })
@@ -139,7 +148,8 @@ package struct StudyMaker {
         return Array(drawn.prefix(samples))
     }
 
-    /// Files for checks: real clips where there are some.
+    /// Returns the files that attention checks show as the good clip: real clips if there are any, or else videos of the first
+    /// model.
     private func goodClips(_ joined: JoinedReport, _ drawn: [[JoinedReport.Video]]) throws -> [String] {
         if let real {
             let found = (try? VideoSet(references: [real]).samples.compactMap(\.video)) ?? []
@@ -161,7 +171,8 @@ package struct StudyMaker {
 extension StoredRun {
     /// Lets the run's report find a study that lies elsewhere.
     fileprivate func linkStudy(to folder: URL) {
-        let (files, link) = (FileManager.default, Self.studyFolder(store: store, run: record.id))
+        let files = FileManager.default
+        let link = Self.studyFolder(store: store, run: record.id)
         guard !files.fileExists(atPath: link.path) else { return }
         // A link to a study that was deleted.
         if (try? files.destinationOfSymbolicLink(atPath: link.path)) != nil {
@@ -178,135 +189,5 @@ extension StoredRun {
         }
         return BlindStudy.Source(
             store: relativePath(URL(fileURLWithPath: store.path)), run: record.id, home: relativePath(home))
-    }
-}
-
-/// Writes videos so that nothing but their pictures differs: one size, length and format, names drawn at random, and files
-/// of equal size.
-private struct ClipWriter {
-    let folder: URL
-    private(set) var clips: [BlindStudy.Clip] = []
-    private(set) var notes: [String] = []
-
-    /// Longer side of the videos on the page.
-    private static let longestSide = 640
-
-    init(folder: URL) { self.folder = folder }
-
-    /// The videos of one sample, brought to the smallest size and the shortest time among them.
-    mutating func write(_ videos: [JoinedReport.Video]) throws -> [Int] {
-        let files = videos.map(\.file)
-        let seconds = files.map { Double($0.frames) / $0.framesPerSecond }.min() ?? 0
-        let size = Self.size(
-            width: files.map(\.width).min() ?? 0, height: files.map(\.height).min() ?? 0)
-        if Set(files.map { $0.width * 100 / $0.height }).count > 1 {
-            note(
-                "Videos of one sample differ in aspect ratio. They are padded to one size; raters may "
-                    + "recognise models by the grey borders.")
-        }
-        if Set(files.map(\.framesPerSecond)).count > 1 {
-            note("Videos of one sample differ in frame rate; raters may recognise models by this.")
-        }
-        return try videos.map { video in
-            let reader = try MediaDecoder().video(at: video.path)
-            var left = max(1, Int((seconds * video.file.framesPerSecond).rounded()))
-            let clip = BlindStudy.Clip(
-                file: "", sample: video.video.sample, category: video.video.category,
-                variantID: video.video.variantID, seed: video.video.seed)
-            return try add(clip, size, video.file.framesPerSecond) {
-                left -= 1
-                return left < 0 ? nil : try reader.next()
-            }
-        }
-    }
-
-    private mutating func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
-
-    /// Returns the size on the page, with even sides as H.264 needs them.
-    private static func size(width: Int, height: Int) -> (width: Int, height: Int) {
-        let size = Framing.longerSide(atMost: longestSide, width: width, height: height)
-        return (max(2, size.width / 2 * 2), max(2, size.height / 2 * 2))
-    }
-
-    /// Writes the clips of an attention check: a good clip, and copies of it with shuffled and noisy frames.
-    mutating func writeCheck(_ path: String, others: Int, number: Int) throws -> [Int] {
-        let reader = try VideoReader(path: path)
-        let rate = reader.properties.frameRate?.value ?? 8
-        var (frames, size) = ([RGBImage](), (width: 0, height: 0))
-        while Double(frames.count) < 4 * rate, let frame = try reader.next() {
-            if frames.isEmpty { size = Self.size(width: frame.width, height: frame.height) }
-            frames.append(Self.fitted(frame, size))
-        }
-        let clip = BlindStudy.Clip(file: "", sample: "check \(number + 1)", category: "")
-        return try (0...others).map { copy in
-            let seed = UInt64(copy)
-            let shown =
-                copy == 0
-                ? frames
-                : ClipCorruption.noise.applied(
-                    to: ClipCorruption.shuffle.applied(to: frames, degree: 1, other: [], seed: seed),
-                    degree: 0.8, other: [], seed: seed)
-            var rest = shown[...]
-            return try add(clip, size, rate) { rest.popFirst() }
-        }
-    }
-
-    /// The whole picture in a frame, on grey where the shapes differ.
-    private static func fitted(_ image: RGBImage, _ size: (width: Int, height: Int)) -> RGBImage {
-        let (width, height) = size
-        let scale = min(Double(width) / Double(image.width), Double(height) / Double(image.height))
-        func scaled(_ length: Int, atMost most: Int) -> Int {
-            min(most, max(1, Int((Double(length) * scale).rounded())))
-        }
-        let inner = (scaled(image.width, atMost: width), scaled(image.height, atMost: height))
-        let picture =
-            inner == (image.width, image.height)
-            ? image : Resize.pilBicubic(image, width: inner.0, height: inner.1)
-        var canvas = ImageCanvas(
-            width: width, height: height, background: RGBColour(128, 128, 128))
-        canvas.draw(picture, x: (width - inner.0) / 2, y: (height - inner.1) / 2)
-        return canvas.image
-    }
-
-    private mutating func add(
-        _ clip: BlindStudy.Clip, _ size: (width: Int, height: Int), _ rate: Double,
-        next: () throws -> RGBImage?
-    ) throws -> Int {
-        var clip = clip
-        clip.file = StudyMaker.secret() + ".mp4"
-        let writer = try VideoWriter(
-            path: folder.appendingPathComponent(clip.file).path, width: size.width, height: size.height,
-            frameRate: FrameRate(rate), encoding: .h264(quality: 14))
-        while let frame = try next() { try writer.append(Self.fitted(frame, size)) }
-        try writer.finish()
-        clips.append(clip)
-        return clips.count - 1
-    }
-
-    /// Pads the files that are shown together to the size of the largest, with an MP4 box that players skip.
-    func level() throws {
-        for together in Dictionary(grouping: clips, by: \.sample).values { try level(together) }
-    }
-
-    private func level(_ clips: [BlindStudy.Clip]) throws {
-        let files = clips.map { folder.appendingPathComponent($0.file) }
-        let sizes = try files.map { try $0.resourceValues(forKeys: [.fileSizeKey]).fileSize ?? 0 }
-        let whole = (sizes.max() ?? 0) + 8
-        for (file, size) in zip(files, sizes) {
-            let length = UInt32(whole - size)
-            var box = withUnsafeBytes(of: length.bigEndian) { Data($0) } + Data("free".utf8)
-            box += Data(count: Int(length) - 8)
-            do {
-                let handle = try FileHandle(forWritingTo: file)
-                try handle.seekToEnd()
-                try handle.write(contentsOf: box)
-                try handle.close()
-                // The modification date must not reveal the order of the models either.
-                try FileManager.default.setAttributes(
-                    [.modificationDate: Date(timeIntervalSince1970: 0)], ofItemAtPath: file.path)
-            } catch {
-                throw RunnerError.unwritable(path: file.path, found: error.systemReason)
-            }
-        }
     }
 }

@@ -37,35 +37,36 @@ extension StudyWords {
     private static func read(_ text: String, file: String, known: [String: Entry]? = nil) throws
         -> [String: Entry]
     {
-        func wrong(_ line: Int, _ field: String, _ expected: String, _ found: String) -> TestSetError {
+        func fieldError(_ line: Int, _ field: String, _ expected: String, _ found: String) -> TestSetError {
             .badField(file: file, line: line, column: field, expected: expected, found: found)
         }
         func mapping(_ node: Node, _ name: String) throws -> [(name: String, line: Int, node: Node)] {
             guard case .mapping(let fields) = node else {
-                throw wrong(node.mark?.line ?? 1, name, "fields such as “title: TEXT”", "something else")
+                throw fieldError(node.mark?.line ?? 1, name, "fields such as “title: TEXT”", "something else")
             }
             return fields.map { ($0.string ?? "", $0.mark?.line ?? 1, $1) }
         }
         var entries: [String: Entry] = [:]
         for field in try mapping(YAMLReader.compose(text, file: file), "questions") {
-            let usual = known?[field.name]
-            if let known, usual == nil {
-                throw wrong(
+            let builtInEntry = known?[field.name]
+            if let known, builtInEntry == nil {
+                throw fieldError(
                     field.line, field.name, "one of \(known.keys.sorted().joined(separator: ", "))",
                     "“\(field.name)”")
             }
-            if case .scalar(let scalar) = field.node, usual?.fields == nil {
+            if case .scalar(let scalar) = field.node, builtInEntry?.fields == nil {
                 entries[field.name] = Entry(text: scalar.string)
                 continue
             }
             let fields = try mapping(field.node, field.name).map { inner in
                 guard case .scalar(let scalar) = inner.node, !scalar.string.isEmpty else {
-                    throw wrong(inner.line, inner.name, "a text", "nothing")
+                    throw fieldError(inner.line, inner.name, "a text", "nothing")
                 }
                 return (name: inner.name, text: scalar.string)
             }
-            guard !fields.isEmpty, usual?.text == nil else {
-                throw wrong(field.line, field.name, usual?.text == nil ? "fields" : "a text", "none")
+            guard !fields.isEmpty, builtInEntry?.text == nil else {
+                throw fieldError(
+                    field.line, field.name, builtInEntry?.text == nil ? "fields" : "a text", "none")
             }
             entries[field.name] = Entry(fields: fields)
         }

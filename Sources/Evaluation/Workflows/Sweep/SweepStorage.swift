@@ -5,7 +5,10 @@ import Harness
 import Store
 import Synchronization
 
-/// The store of a sweep or of one shard, with its backup.
+/// Opens the database of a sweep, or of one shard (one job's part of it), and keeps its backup current.
+///
+/// With `--save-to`, it restores the backup at the start. It then saves at intervals, when the process is interrupted, and at the
+/// end. It also copies finished videos from the other shards of the same results, so that they are not generated twice.
 final class SweepStorage: ResultStorage {
     private struct Opened {
         var store: Store
@@ -66,7 +69,7 @@ final class SweepStorage: ResultStorage {
         do {
             try opened.withLock { if let current = $0 { try body(current) } }
         } catch {
-            // The work itself is not in danger; the last backup tells whether it could be kept.
+            // The local results are intact, so only warn. If the final backup fails too, `finish` throws.
             observer.note("backup failed, will be tried again: \(error.readableDescription)")
         }
     }

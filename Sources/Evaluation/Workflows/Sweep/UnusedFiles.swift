@@ -7,6 +7,9 @@ import Store
 /// The generated videos and merged shards of a results folder that its last experiment does not use.
 ///
 /// Only files that a store has recorded count, and only while they have the recorded contents.
+///
+/// `i2vbench prune` lists and removes them. There are three kinds: videos that only earlier experiments use, folders of shards
+/// that have been merged, and “deliveries”, which are videos that a custom model had written when its command was killed.
 package struct UnusedFiles {
     package struct Item: Encodable {
         package enum Kind: String, Encodable { case videos, shard, delivery }
@@ -67,7 +70,7 @@ package struct UnusedFiles {
             try addDeliveries(of: store)
         }
         if results == nil { try addShards(mergedInto: store, used: videos.filter(\.isUsed)) }
-        measure()
+        countFreedBytes()
     }
 
     /// Returns the videos that no command has been given as inputs, here or in other results folders. Such commands need them
@@ -80,7 +83,7 @@ package struct UnusedFiles {
             let before = unused.count
             var reason = "for the results in \(path.parentFolder)"
             do {
-                // The second way also waits for a writer, and reads older formats.
+                // Try the quick way of opening first. The ordinary way also waits for a writer, and reads older formats.
                 let other = try (try? Store(neighbourAt: path)) ?? Store(path: path, access: .readOnly)
                 unused = try self.videos(unused, notGivenTo: other)
             } catch StoreError.notAStore {
@@ -117,7 +120,7 @@ package struct UnusedFiles {
     }
 
     private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
-        let unused = intact(videos, in: root)
+        let unused = intactPaths(videos, in: root)
         experiments = try store.experiments(withVideosAt: unused, in: results)
         for group in unused.grouped(by: { $0.split(separator: "/").prefix(2) }) {
             let folder = group[0].split(separator: "/").prefix(2).joined(separator: "/")
@@ -164,7 +167,7 @@ package struct UnusedFiles {
                 continue
             }
 
-            let paths = intact(videos, in: folder)
+            let paths = intactPaths(videos, in: folder)
             // The store goes last, so that an interrupted removal can be repeated.
             let stores = ["store.sqlite-claims", "store.sqlite"].filter {
                 PathKind(at: "\(folder.path)/\($0)") != nil
@@ -175,7 +178,7 @@ package struct UnusedFiles {
     }
 
     /// The paths of the videos whose files are still what was generated.
-    private mutating func intact(_ videos: [Store.OwnVideo], in folder: SweepFolder) -> [String] {
+    private mutating func intactPaths(_ videos: [Store.OwnVideo], in folder: SweepFolder) -> [String] {
         var paths: [String] = []
         for versions in videos.grouped(by: \.path) {
             let file = "\(folder.path)/\(versions[0].path)"
@@ -197,15 +200,18 @@ package struct UnusedFiles {
         }
     }
 
-    private mutating func measure() {
-        var links: [[UInt64]: Int] = [:]
+    private mutating func countFreedBytes() {
+        var removedLinkCounts: [[UInt64]: Int] = [:]
         for index in items.indices {
             for file in items[index].files {
                 var status = stat()
                 guard lstat("\(root.path)/\(file)", &status) == 0 else { continue }
                 let inode = [UInt64(status.st_dev), UInt64(status.st_ino)]
-                links[inode, default: 0] += 1
-                if links[inode] == Int(status.st_nlink) { items[index].bytes += Int(status.st_size) }
+                // A file frees its space only when its last hard link is removed.
+                removedLinkCounts[inode, default: 0] += 1
+                if removedLinkCounts[inode] == Int(status.st_nlink) {
+                    items[index].bytes += Int(status.st_size)
+                }
             }
         }
     }

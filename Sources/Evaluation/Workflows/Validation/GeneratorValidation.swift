@@ -11,6 +11,10 @@ import Statistics
 import Tensor
 
 /// Checks the videos of a generator on the demo clips, with the demo weights of the metrics.
+///
+/// The demo clips are drawn by a renderer, which knows the true motion of every pixel. The generator animates their first frames.
+/// Its videos get FVD and FID, and their motion is compared with the true one. For scale, the same is done for the real clips and
+/// for three sets that are wrong on purpose.
 package struct GeneratorValidation {
     private enum Comparison: String, CaseIterable {
         case real = "real clips"
@@ -124,10 +128,14 @@ struct PairFlows {
 
 /// Whether a network's flow of a video goes, on the whole, where the renderer moves things.
 ///
-/// From each frame to the next, `along = Σ u·v / Σ v·v` and `across = Σ u×v / Σ v·v` over the pixels that the renderer
-/// moves by half a pixel or more and that stay visible, u the network's flow between the video's frames and v the
-/// renderer's: the share of the speed that goes the right way, 1 for the same movement, below 0 for the way back, and
-/// what goes to its right. Means over pixels and frames let what flickers without going anywhere cancel out.
+/// Let u be the network's flow from one frame to the next, and v the true flow. The sums run over the pixels that really move by
+/// at least half a pixel and stay visible.
+///
+/// - `along = Σ u·v / Σ v·v` is the fraction of the true motion that the video shows: 1 if they agree, negative if it is
+///   reversed.
+/// - `across = Σ u×v / Σ v·v` is the motion at a right angle to it.
+///
+/// Both are averaged over the frames, so that mere flicker cancels out.
 struct FlowDirection {
     /// The statistics over the steps from each frame to the next in which anything moves. They are nil if nothing ever does.
     let along: Summary?
@@ -156,14 +164,17 @@ struct FlowDirection {
     }
 
     private static func step(seen: [Float], truth: OpticalFlow) -> (along: Double, across: Double)? {
-        var (along, across, wanted) = (0.0, 0.0, 0.0)
+        var along = 0.0
+        var across = 0.0
+        var squaredTrueMotion = 0.0
         truth.forEachMovingPixel { pixel, dx, dy in
-            let (x, y) = (Double(seen[pixel * 2]), Double(seen[pixel * 2 + 1]))
+            let x = Double(seen[pixel * 2])
+            let y = Double(seen[pixel * 2 + 1])
             along += dx * x + dy * y
             across += dx * y - dy * x
-            wanted += dx * dx + dy * dy
+            squaredTrueMotion += dx * dx + dy * dy
         }
-        return wanted > 0 ? (along / wanted, across / wanted) : nil
+        return squaredTrueMotion > 0 ? (along / squaredTrueMotion, across / squaredTrueMotion) : nil
     }
 
 }

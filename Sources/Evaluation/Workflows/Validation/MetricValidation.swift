@@ -7,6 +7,9 @@ import Statistics
 import Tensor
 
 /// Scores clips with increasing corruption, to measure how metrics respond. Per-video metrics are averaged over the clips.
+///
+/// A “claim” is an expectation such as “FVD rises with noise”. For each claim, the table has the metric's value on the original
+/// clips and at each strength of the corruption.
 package struct MetricValidation {
     /// The strengths of corruption that are compared with the uncorrupted clips.
     package static let defaultStrengths = [0.25, 0.5, 1]

@@ -110,7 +110,10 @@ struct ValidationSet: FeatureSet {
     let name: String
     private let clips: [ClipFeatures]
 
-    init(_ name: String, _ clips: [ClipFeatures]) { (self.name, self.clips) = (name, clips) }
+    init(_ name: String, _ clips: [ClipFeatures]) {
+        self.name = name
+        self.clips = clips
+    }
 
     var count: Int { clips.count }
 

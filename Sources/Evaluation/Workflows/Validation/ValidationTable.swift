@@ -39,17 +39,26 @@ package struct ValidationTable: Sendable, Codable {
         let head =
             ["metric", "corruption"] + degrees.map { Self.number($0, digits: 2) } + ["expected", "seen"]
         let rule = ["---", "---"] + degrees.map { _ in "---:" } + ["---", "---"]
-        return Self.markdown(
-            [head, rule]
-                + rows.map { row in
-                    let mark = row.weights == .synthetic ? " †" : row.weights == .demo ? " ‡" : ""
-                    // Three significant digits of the largest value, at least.
-                    let largest = row.values.map(abs).max() ?? 0
-                    let digits = largest >= 100 ? 1 : largest >= 10 ? 2 : largest >= 1 ? 3 : 4
-                    return ["`\(row.claim.metric)`\(mark)", row.claim.corruption.rawValue]
-                        + row.values.map { Self.number($0, digits: digits) }
-                        + [row.claim.trend.rawValue, row.verdict]
-                })
+        return Self.markdown([head, rule] + rows.map(Self.cells))
+    }
+
+    private static func cells(of row: Row) -> [String] {
+        let mark =
+            switch row.weights {
+            case .synthetic: " †"
+            case .demo: " ‡"
+            default: ""
+            }
+        // Large values need fewer decimals.
+        let decimals =
+            switch row.values.map(abs).max() ?? 0 {
+            case 100...: 1
+            case 10...: 2
+            case 1...: 3
+            default: 4
+            }
+        return ["`\(row.claim.metric)`\(mark)", row.claim.corruption.rawValue]
+            + row.values.map { number($0, digits: decimals) } + [row.claim.trend.rawValue, row.verdict]
     }
 
     static func markdown(_ lines: [[String]]) -> String {
@@ -72,7 +81,9 @@ package struct ValidationClaim: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case metric, corruption, trend }
 
     package init(_ metric: String, _ corruption: ClipCorruption, _ trend: Trend) {
-        (self.metric, self.corruption, self.trend) = (metric, corruption, trend)
+        self.metric = metric
+        self.corruption = corruption
+        self.trend = trend
     }
 
     /// Every metric with the corruptions that it should detect, and the expected direction.
