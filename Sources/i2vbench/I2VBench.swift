@@ -52,7 +52,7 @@ struct I2VBench: AsyncParsableCommand {
 
     /// Parses, runs, and turns whatever was thrown into a message on standard error and an exit code.
     static func main() async {
-        // A static value is computed when it is first read.
+        // Read `start` now, so that it records the start of the process. Swift computes a static value when it is first read.
         _ = start
         do {
             // The parser's help traps in a terminal that has no room for its two columns.
@@ -82,7 +82,8 @@ struct I2VBench: AsyncParsableCommand {
         } catch {
             Examples.print(for: Array(CommandLine.arguments.dropFirst()), after: error)
             requireOutput()
-            let (status, text) = (exitCode(for: error), message(for: error))
+            let status = exitCode(for: error)
+            let text = message(for: error)
             guard MessageRecord.isWanted, status != .success, !text.isEmpty else { exit(withError: error) }
             printError(text)
             Foundation.exit(status.rawValue)

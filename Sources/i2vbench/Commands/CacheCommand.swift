@@ -93,9 +93,9 @@ struct ByteSize: ExpressibleByArgument, Equatable {
         let units = ["": 1.0, "K": 1024, "M": 1_048_576, "G": 1_073_741_824, "T": 1_099_511_627_776]
         let number = argument.prefix { $0.isNumber || $0 == "." }
         let unit = argument.dropFirst(number.count).trimmingCharacters(in: .whitespaces).uppercased()
-        let name =
-            unit.hasSuffix("IB")
-            ? String(unit.dropLast(2)) : unit.hasSuffix("B") ? String(unit.dropLast()) : unit
+        // `M`, `MB` and `MiB` mean the same.
+        let suffixLength = ["IB", "B"].first(where: unit.hasSuffix)?.count ?? 0
+        let name = String(unit.dropLast(suffixLength))
         guard let factor = units[name], let value = Double(number), value * factor < 9e18 else { return nil }
         bytes = Int(value * factor)
     }

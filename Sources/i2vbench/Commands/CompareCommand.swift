@@ -5,6 +5,9 @@ import Statistics
 
 /// `i2vbench compare`: tests one experiment or variant against a baseline. `TestSetPairing` pairs their runs, and
 /// `RunComparison` does the tests.
+///
+/// With `--fail-if-worse` it acts as a “gate” for continuous integration: the exit code says whether the new model has become
+/// worse. If both experiments have identical videos, as after adding a model, it prints the main table before and after instead.
 struct CompareCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Test whether an experiment is better or worse than a baseline.",
@@ -74,7 +77,8 @@ struct CompareCommand: ExampleCommand {
     func validate() throws {
         try require(!(json && markdown), "--json and --markdown cannot be combined.")
         try require(metrics == nil || failIfWorse, "--metrics needs --fail-if-worse.")
-        if first == second ?? first, system == nil || system == baseline {
+        let namesOneExperiment = second == nil || second == first
+        if namesOneExperiment, system == nil || system == baseline {
             throw ValidationError(
                 "name a second experiment, such as FOLDER@1 for the first one in a folder (`i2vbench runs` lists them). "
                     + "To compare two variants of one experiment, name them with --system and --baseline.")
@@ -88,26 +92,27 @@ struct CompareCommand: ExampleCommand {
         let new = try first.openAll(store: store)
         let pairing = try TestSetPairing(
             new, baseline: (second ?? first).openAll(store: store))
-        // An outdated run cannot pass either: the gate is undecided and says why.
+        // A gate that compares a run with itself would always pass, so it is rejected. If the run is not current, the comparison
+        // goes on, because the gate is then undecided and says why.
         let comparesItself =
             system == baseline && pairing.pairs.allSatisfy { $0.isOneRun && $0.caution == nil }
         try require(
             !(failIfWorse && comparesItself),
             "both names stand for the same results, which would always pass. `i2vbench runs` lists the experiments "
                 + "of a folder; name an earlier one as FOLDER@N.")
-        let isForOthers = out != nil || markdown
-        let paths = try isForOthers ? ShortPaths(of: pairing.pairs.flatMap { [$0.run, $0.baseline] }) : nil
-        let united = try pairing.pairs.map { pair in
-            let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { found, name in
-                var report = try found.report()
+        let isExport = out != nil || markdown
+        let paths = try isExport ? ShortPaths(of: pairing.pairs.flatMap { [$0.run, $0.baseline] }) : nil
+        let unitedReports = try pairing.pairs.map { pair in
+            let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { run, name in
+                var report = try run.report()
                 if let name { report.keepVideos(of: [name]) }
                 return report
             }
             return try JoinedReport.united(runs, shortening: paths)
         }
-        let result = try compare(united.map(\.reports), of: pairing)
-        let looksBack = system == nil && !failIfWorse && (out != nil || !json)
-        let changes = try looksBack ? pairing.lookingBack(from: new)?.markdown : nil
+        let result = try compare(unitedReports.map(\.reports), of: pairing)
+        let mayShowBeforeAndAfter = system == nil && !failIfWorse && (out != nil || !json)
+        let changes = try mayShowBeforeAndAfter ? pairing.lookingBack(from: new)?.markdown : nil
         let written = try out.map { try write(result, changes: changes, to: $0) }
         if json {
             print(try result.json(), terminator: "")
@@ -121,7 +126,7 @@ struct CompareCommand: ExampleCommand {
             print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {
             print(Self.text(result))
-            for matching in united.compactMap(\.matching).uniqued() {
+            for matching in unitedReports.compactMap(\.matching).uniqued() {
                 print("samples of the experiments were matched \(matching)")
             }
             if let written { print("comparison: \(written)") }
@@ -166,12 +171,12 @@ struct CompareCommand: ExampleCommand {
         }
         try margin.settings.margins?.check(
             against: reports.flatMap { $0[0].content.metrics }.uniqued(by: \.id))
-        let checked = try checkedMetrics(in: reports.flatMap(\.self))
+        let checkedMetricIDs = try checkedMetrics(in: reports.flatMap(\.self))
         var parts: [TestSetComparisons.Part] = []
         var gaps = pairing.gaps
         var firstError: ReportError?
         for (runs, reports) in zip(pairing.pairs, reports) {
-            let hasMetric = checked.map { ids in
+            let hasMetric = checkedMetricIDs.map { ids in
                 reports.flatMap(\.content.metrics).contains { ids.contains($0.id) }
             }
             let isChecked = hasMetric != false || runs.caution != nil
@@ -184,7 +189,7 @@ struct CompareCommand: ExampleCommand {
                 let gate =
                     failIfWorse && isChecked
                     ? RegressionGate(
-                        comparison, metrics: checked,
+                        comparison, metrics: checkedMetricIDs,
                         obstacle: try runs.caution ?? replacedVideos(in: runs.run)) : nil
                 var part = TestSetComparisons.Part(testSet: runs.testSet, comparison: comparison, gate: gate)
                 part.caution = runs.caution
@@ -243,15 +248,15 @@ struct CompareCommand: ExampleCommand {
                 ["metric"], numbers: ["new", "baseline", "difference", "interval", "N"], ["verdict", "gate"])
             table.rows = checks.map { check in
                 let metric = check.metric
-                let found = check.assessment
+                let assessment = check.assessment
                 return [metric.id + metric.direction.arrow]
-                    + [found?.mean, found?.baselineMean, found?.difference].map {
+                    + [assessment?.mean, assessment?.baselineMean, assessment?.difference].map {
                         NumberFormat.cell($0, of: metric)
                     }
                     + [
-                        NumberFormat.interval(found?.interval, of: metric),
+                        NumberFormat.interval(assessment?.interval, of: metric),
                         check.samples.map(String.init) ?? NumberFormat.missing,
-                        found?.words ?? "not compared",
+                        assessment?.words ?? "not compared",
                         check.outcome.rawValue,
                     ]
             }

@@ -59,9 +59,9 @@ private struct Diagnosis {
 
     init(store path: String?) throws {
         let locator = locator
-        let states = OfficialFile.all.map { ($0, WeightStatus($0, locator: locator)) }
-        files = states.map { ($0, $1.state == .present ? $1.path : nil) }
-        bytes = states.reduce(0) { $0 + ($1.1.state == .present ? $1.1.size : 0) }
+        let statuses = OfficialFile.all.map { (file: $0, status: WeightStatus($0, locator: locator)) }
+        files = statuses.map { file, status in (file, status.state == .present ? status.path : nil) }
+        bytes = statuses.filter { $0.status.state == .present }.reduce(0) { $0 + $1.status.size }
         downloads = try DownloadSettings(
             environment: ProcessInfo.processInfo.environment, hub: locator.hub)
         store = try path.map { path in
@@ -83,8 +83,11 @@ private struct Diagnosis {
     }
 
     var isHealthy: Bool {
-        selfTest.allSatisfy { $0.problem == nil } && store?.problems.isEmpty ?? true
-            && deviceCheck?.allSatisfy(\.isPassed) ?? true && !libraryChecks.contains(where: \.isFailure)
+        let passesSelfTest = selfTest.allSatisfy { $0.problem == nil }
+        let isDatabaseSound = store?.problems.isEmpty ?? true
+        let passesDeviceCheck = deviceCheck?.allSatisfy(\.isPassed) ?? true
+        return passesSelfTest && isDatabaseSound && passesDeviceCheck
+            && !libraryChecks.contains(where: \.isFailure)
     }
 
     var json: JSONObject {

@@ -101,15 +101,17 @@ struct CellReference: ExpressibleByArgument {
     var address: CellAddress
 
     init?(argument: String) {
-        // The folder of a run may hold colons, so the table is looked for from the left by its name.
+        // The run may contain colons itself, as in `runs/demo:3:summary:MODEL/fvd`. So each colon is tried as the start of the
+        // table, first those before a known table name, and then the others for published tables.
         let parts = argument.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
         let indices = Array(parts.indices.dropFirst().dropLast())
         for index in indices.filter({ CellAddress.TableName(rawValue: parts[$0]) != nil }) + indices {
-            let rest = parts[index...].joined(separator: ":")
-            guard let address = CellAddress(rest), Int64(address.table) == nil,
+            let tableAndCell = parts[index...].joined(separator: ":")
+            guard let address = CellAddress(tableAndCell), Int64(address.table) == nil,
                 let run = RunReference(argument: parts[..<index].joined(separator: ":"))
             else { continue }
-            (self.run, self.address) = (run, address)
+            self.run = run
+            self.address = address
             return
         }
         return nil
@@ -201,8 +203,9 @@ extension CellExplanation {
             let row = [video.sample, video.category, seed, value, String(video.sha256?.prefix(12) ?? "")]
             return row + (checked ? [video.file.rawValue] : []) + [video.path ?? ""]
         }
-        let rest = videos.count - shown.count
-        return table.text + (rest > 0 ? "\n… and \(rest) more; --all-videos lists them" : "")
+        let unlistedCount = videos.count - shown.count
+        return table.text
+            + (unlistedCount > 0 ? "\n… and \(unlistedCount) more; --all-videos lists them" : "")
     }
 }
 

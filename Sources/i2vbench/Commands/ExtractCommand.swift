@@ -66,7 +66,7 @@ struct ExtractCommand: ExampleCommand {
         let inputs = try Self.inputs(Checkpoint.open(input))
         let source = try locator.weights(for: network.id, WeightChoice(weights))
         var compute = computing.compute
-        // Outputs are compared with those of other programs.
+        // The default is fp32 here, because the outputs are compared with those of other programs.
         if !computing.hasPrecision { compute.precision = .float32 }
         let outputs = try Compute.$current.withValue(compute.checked()) {
             try DeviceChecker.checking(observer: ConsoleObserver(OutputOptions.parse([]))) {
@@ -86,7 +86,8 @@ struct ExtractCommand: ExampleCommand {
         }
     }
 
-    /// The given file, or the one beside the weights of a component that was found in a folder.
+    /// Returns the value of `--config`. Without it, returns the `config.json` next to the weights if these were found inside a
+    /// diffusers folder, and otherwise nil.
     private func configurationFile(_ network: NetworkDescriptor, _ locator: WeightLocator) throws -> String? {
         if let config { return config }
         let source = try locator.sources(of: [network.id], in: WeightChoice(weights).forMetrics())[0]

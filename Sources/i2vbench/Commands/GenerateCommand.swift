@@ -110,7 +110,8 @@ struct GenerateCommand: ExampleCommand {
         let interruption = Interruption()
         let console = ConsoleObserver(messages, generating: "denoising step")
         let watch = SignalWatch(interruption) { [messages] in
-            // Finished chunks of a video are kept, steps of a first frame are not; a download ends at once.
+            // Ctrl-C ends a download at once, so it needs no message. Resuming is suggested only for the video, whose finished
+            // chunks are kept; a first frame starts again.
             guard let stage = console.stage, stage != .download else { return }
             let advice = stage == .firstFrame ? "" : "; run the same command again to resume"
             messages.note("stopping after this step" + advice)
@@ -156,9 +157,12 @@ struct GenerateCommand: ExampleCommand {
             generator, setup: setup, isOffline: offline, observer: console, interruption: interruption)
         generation.image = firstFrame
         try generation.checkFirstFrame()
-        (generation.prompt, generation.negativePrompt, generation.seed) = (prompt ?? "", negativePrompt, seed)
+        generation.prompt = prompt ?? ""
+        generation.negativePrompt = negativePrompt
+        generation.seed = seed
         generation.quality = crf
-        (generation.firstFrameFile, generation.layoutFile) = (saveFirstFrame, saveLayout)
+        generation.firstFrameFile = saveFirstFrame
+        generation.layoutFile = saveLayout
         generation.contactSheet = contactSheet
         return generation
     }

@@ -9,6 +9,8 @@ import Planning
 import Reports
 
 /// `i2vbench list`: prints the built-in networks, metrics, models, adapters or test sets.
+///
+/// Each entry becomes a `Listed`, which has its JSON, its cells in the table, and further lines for `--verbose`.
 struct ListCommand: ExampleCommand {
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case networks, metrics, models, adapters
@@ -72,8 +74,10 @@ extension Listed {
 
     fileprivate init(_ network: NetworkDescriptor) throws {
         let file = network.file
-        let (source, licence) = (file?.source ?? "no published weights", file?.licence ?? "")
-        let (location, citation) = (file?.location ?? "none published", file?.citation ?? "")
+        let source = file?.source ?? "no published weights"
+        let licence = file?.licence ?? ""
+        let location = file?.location ?? "none published"
+        let citation = file?.citation ?? ""
         let configuration = String(decoding: try network.defaultConfiguration(), as: UTF8.self)
         json = [
             "id": network.id, "title": network.title, "parameters": network.parameters, "source": source,
@@ -157,9 +161,9 @@ extension Listed {
     }
 
     fileprivate init(_ definition: TestSetDefinition) {
-        let (rules, categories, dataset) = (
-            definition.protocolSettings, definition.categories, definition.dataset
-        )
+        let rules = definition.protocolSettings
+        let categories = definition.categories
+        let dataset = definition.dataset
         // What must be given with `--data`; the user's files decide how many samples there are.
         let (samples, needs): (Int?, String) =
             switch definition.source {

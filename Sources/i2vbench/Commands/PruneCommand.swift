@@ -43,11 +43,12 @@ struct PruneCommand: ExampleCommand {
     }
 
     func run() throws {
-        // The report of a folder without a database names the one that it shares.
-        let shared = PathKind(at: storePath) == nil ? try StoreLocation(of: folder) : nil
-        let results = shared?.reportFolder == nil ? nil : folder
+        // A results folder that was made with `--store` has no database of its own. Its report names the shared database.
+        let sharedDatabase = PathKind(at: storePath) == nil ? try StoreLocation(of: folder) : nil
+        let folderWithoutDatabase = sharedDatabase?.reportFolder == nil ? nil : folder
         let unused = try UnusedFiles(
-            ofStoreAt: results == nil ? storePath : shared?.file ?? storePath, in: results,
+            ofStoreAt: folderWithoutDatabase == nil ? storePath : sharedDatabase?.file ?? storePath,
+            in: folderWithoutDatabase,
             followsLink: followLink)
         if delete { try unused.remove() }
 

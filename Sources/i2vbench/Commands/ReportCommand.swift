@@ -119,7 +119,7 @@ struct ReportCommand: ShortHelpCommand {
         let names =
             outputFile.map { [$0.format.rawValue] } ?? (formats == "all" ? [] : ScoreOptions.list(formats))
         var request = try excerpt.request(formats: names, bold: bold)
-        // As a table, its paths of videos would not fit a terminal.
+        // The table of worst cases has paths of videos, which are too wide for a terminal. It is printed as a list there.
         request.options.listsRows = request.subject == "worst-cases" && names.isEmpty && out == nil
 
         // The images are named after the file, so that two figures can share a folder.

@@ -118,8 +118,9 @@ struct ReproduceCommand: ExampleCommand {
             return
                 "  \(address.joined(separator: "/"))\(seed): expected \(difference.expected), found \(found)"
         }
-        let rest = check.differences.count - 20
-        return (lines + (rest > 0 ? ["  … and \(rest) more; --json lists them"] : [])).joined(separator: "\n")
+        let unlistedCount = check.differences.count - 20
+        return (lines + (unlistedCount > 0 ? ["  … and \(unlistedCount) more; --json lists them"] : []))
+            .joined(separator: "\n")
     }
 }
 
@@ -133,7 +134,7 @@ private struct Job {
     init(_ reproduction: Reproduction, out: String?, writesReports: Bool) throws {
         let results = URL(fileURLWithPath: reproduction.storePath).deletingLastPathComponent()
         let isWritable = FileManager.default.isWritableFile(atPath: results.path)
-        let usual =
+        let defaultFolder =
             isWritable
             ? "\(results.path)/reproduced-\(reproduction.run)"
             : "reproduced-\(results.lastPathComponent)-\(reproduction.run)"
@@ -141,7 +142,7 @@ private struct Job {
         self.reproduction = reproduction
         self.writesReports = writesReports
         home = results.path
-        let wanted = URL(fileURLWithPath: out ?? usual)
+        let wanted = URL(fileURLWithPath: out ?? defaultFolder)
         try require(
             wanted.resolvingSymlinksInPath().path != results.resolvingSymlinksInPath().path,
             "--out: expected another folder than the original's, whose videos would only be reused.")
@@ -179,7 +180,8 @@ private struct Job {
         guard check.name != "import-scores" else { return }
         check.set("--check-inputs", to: "\(reproduction.storePath):\(reproduction.run)")
 
-        // A word of the command may only look like an input, so the check decides. Its messages would obscure the cause.
+        // A bundle lists its missing inputs by guessing from the words of the command, so they are an error only if the check
+        // fails. The check then runs silently, because naming the missing inputs is clearer than its own messages.
         let missing = ResultsBundle(of: reproduction.store)?.missingInputs ?? []
         let status = try Self.launch(check, in: reproduction.directory, isSilent: !missing.isEmpty)
         guard status != 0 else { return }
@@ -199,10 +201,10 @@ private struct Job {
         let status = try Self.launch(repetition, in: reproduction.directory)
         guard status == 0 || status == ExitStatus.partial.rawValue else { throw ExitCode(status) }
 
-        let again = try RunReference(folder: folder).unmasked.openAll(store: nil).leadingRun
+        let repeatedRun = try RunReference(folder: folder).unmasked.openAll(store: nil).leadingRun
         return try ReproductionCheck(
-            of: reproduction.run, in: reproduction.store, against: again.id,
-            in: again.store,
+            of: reproduction.run, in: reproduction.store, against: repeatedRun.id,
+            in: repeatedRun.store,
             metrics: reproduction.metrics, row: reproduction.row)
     }
 

@@ -84,7 +84,7 @@ struct RunsCommand: ExampleCommand {
                 last?.testSets.map(\.name).firstIndex(of: $0)
             }
             let statuses = status == nil ? nil : last?.statusRecords
-            let isFlat = step?.results.testSets.count == 1
+            let hasOneTestSet = step?.results.testSets.count == 1
             let changes = (step?.testSetChanges ?? []) + (step?.changes[run.id] ?? [])
             record = [
                 "run": run.id, "reference": reference, "suite": run.testSet.name,
@@ -93,7 +93,7 @@ struct RunsCommand: ExampleCommand {
                 "failed_videos": videos.failed, "variants": videos.variants, "metrics": plan.metrics.count,
                 "plan_hash": run.planHash,
                 "report_folder": plan.invocation.reportFolder.map {
-                    isFlat ? "." : SweepDocument.folder(ofTestSet: $0)
+                    hasOneTestSet ? "." : SweepDocument.folder(ofTestSet: $0)
                 },
                 "current": isCurrent, "name": plan.testSetName, "position": position, "suite_status": status,
                 "suite_statuses": statuses, "experiment": step?.number, "changes": changes,
@@ -103,14 +103,14 @@ struct RunsCommand: ExampleCommand {
                 plan.testSetName == run.testSet.name
                 ? "\(run.testSet.name) \(run.testSet.version)" : plan.testSetName
             // Most runs are current, and the list of experiments says so.
-            let standing = isCurrent ? "" : ", " + (status?.label ?? "earlier")
+            let statusSuffix = isCurrent ? "" : ", " + (status?.label ?? "earlier")
             experiment = step?.number ?? .max
             let started = step?.results.experiment?.started ?? run.started
             let minute = started.prefix(16).replacing("T", with: " ")
             row = [
                 step.map { "\(folder)@\($0.number)" } ?? reference, name, String(minute),
                 "\(videos.finished)/\(videos.all)", "\(videos.variants)", "\(plan.metrics.count)",
-                run.state.rawValue + standing,
+                run.state.rawValue + statusSuffix,
             ]
         }
     }

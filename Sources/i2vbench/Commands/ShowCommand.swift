@@ -74,10 +74,10 @@ struct ShowCommand: ExampleCommand {
         if scores { return print(try jsonText(results.leadingRun.report().plainScores)) }
         if perFrame { return try printFrames(of: results) }
         if json || summary { return try printJSON(of: results) }
-        var texts = try results.runs.map { found in
-            var screen = ResultScreen(try found.report().report(), isWhole: true)
+        var texts = try results.runs.map { run in
+            var screen = ResultScreen(try run.report().report(), isWhole: true)
             screen.perVideo = perVideo
-            return (results.isSweep ? found.name.withoutControlCharacters + "\n\n" : "") + screen.text
+            return (results.isSweep ? run.name.withoutControlCharacters + "\n\n" : "") + screen.text
         }
         texts += results.missingTestSets.map { "\($0.withoutControlCharacters): not run yet" }
         if results.isSweep, results.isLastExperiment {
@@ -88,9 +88,9 @@ struct ShowCommand: ExampleCommand {
 
     private func printFrames(of results: ExperimentResults) throws {
         print(results.testSets.count > 1 ? FramesCSV.headerWithTestSet : FramesCSV.header, terminator: "")
-        for found in results.runs {
-            found.noteStatus()
-            try found.report().writeFrameRows(testSet: results.testSets.count > 1 ? found.name : nil) {
+        for run in results.runs {
+            run.noteStatus()
+            try run.report().writeFrameRows(testSet: results.testSets.count > 1 ? run.name : nil) {
                 print($0, terminator: "")
             }
         }
@@ -107,13 +107,13 @@ struct ShowCommand: ExampleCommand {
         let file =
             PathKind(at: results.store.path) == nil
             ? results.folder.relativePath + "/store.sqlite" : results.store.path
-        let records = try zip(results.runs, reports).map { found, report in
+        let records = try zip(results.runs, reports).map { run, report in
             var result = JSONResult(
-                report, folder: found.destination, perVideo: perVideo || !summary, withTests: !withoutTests)
+                report, folder: run.destination, perVideo: perVideo || !summary, withTests: !withoutTests)
             if !summary { result.summary = [:] }
-            result.summary["run"] = "\(file):\(found.id)"
-            result.summary["state"] = try found.store.run(found.id).state.rawValue
-            result.summary["suite_name"] = found.name
+            result.summary["run"] = "\(file):\(run.id)"
+            result.summary["state"] = try run.store.run(run.id).state.rawValue
+            result.summary["suite_name"] = run.name
             result.summary["suite_status"] = report.content.provenance.testSetStatus
             return result
         }

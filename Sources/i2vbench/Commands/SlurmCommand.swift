@@ -101,8 +101,8 @@ extension SlurmCommand {
 
         func validate() throws {
             for (name, given) in [("--sbatch", sbatch), ("--report-sbatch", reportSbatch)] {
-                guard let odd = given.first(where: { !$0.hasPrefix("-") }) else { continue }
-                throw ValidationError("\(name) expects an option such as --qos=low, found “\(odd)”.")
+                guard let malformed = given.first(where: { !$0.hasPrefix("-") }) else { continue }
+                throw ValidationError("\(name) expects an option such as --qos=low, found “\(malformed)”.")
             }
         }
 
@@ -125,7 +125,8 @@ extension SlurmCommand {
             if edits.keepVideos { try sweep.driver().recordHarmlessEdits() }
             try sweep.driver().downloadCheckInputs(
                 of: previews.map(\.plan), observer: ConsoleObserver(messages))
-            // A repeated `--keep-videos` would accept later edits too.
+            // This command is shown later as the way to submit again. It drops `--keep-videos`, which would also accept later
+            // edits of a custom model.
             let command = ShellWords(
                 ["i2vbench"] + CommandLine.arguments.dropFirst().filter { $0 != "--keep-videos" })
             let request = SlurmCluster.Request(

@@ -4,10 +4,11 @@ import Foundation
 import I2VBenchKit
 import Tensor
 
-/// A sweep as Slurm jobs: an array with one shard per task, then a job that merges them and writes the reports.
+/// Builds the two bash scripts that run a sweep on a Slurm cluster.
 ///
-/// A task works on the node's own disk and keeps a copy in the results' folder, from which it goes on after it was
-/// requeued, on whatever node.
+/// The first is a job array, in which each task computes one shard (a part of the sweep). A task works on its node's local disk
+/// and backs up to the shared results folder. Shortly before its time limit it saves and requeues itself, and it can then resume
+/// from the backup on any node. The second script runs afterwards, merges the shards and writes the reports.
 struct SlurmScripts {
     let submit: SlurmCommand.Submit
     let name: String
@@ -30,7 +31,9 @@ struct SlurmScripts {
     init(_ submit: SlurmCommand.Submit, _ evaluation: SweepEvaluation) throws {
         let sweep = evaluation.plan
         let source = submit.options.source
-        (self.submit, name, program) = (submit, sweep.name, try ProgramFile.path())
+        self.submit = submit
+        name = sweep.name
+        program = try ProgramFile.path()
         plan = source.kind != .file ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
         planText = try source.originalText()
         folder = evaluation.folder

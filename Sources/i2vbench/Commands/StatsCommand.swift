@@ -119,7 +119,7 @@ extension StatsCommand.Build: WritingCommand {
             // Finding the videos of a folder or manifest takes a while, and matters only if a file would be replaced.
             guard PathKind(at: output) != nil else { return [] }
             let videos = try VideoSet(references: reference).samples.compactMap(\.video)
-            // An earlier file of statistics among the videos is not one of them.
+            // If the output is a file of statistics from an earlier command, it may be replaced even if it lies among the videos.
             let isStatistics =
                 (try? ReferenceStatistics.read(path: output)) != nil && !reference.contains(output)
             return isStatistics

@@ -18,6 +18,7 @@ struct StudyCommand: ExampleCommand {
             Create.self, Serve.self, Export.self, Import.self, Results.self, Questions.self,
         ])
 
+    /// The commands with which the examples of all subcommands begin. They create a study in `runs/two`.
     static let made = """
         i2vbench demo render --count 1 --out ours
         i2vbench demo render --count 1 --frames 8 --out theirs
@@ -131,10 +132,13 @@ extension StudyCommand {
                 .map { (report: try $0.report(), home: $0.home) }
             guard let first = found.first else { return }
             var maker = StudyMaker(words: try StudyWords(form, file: questions))
-            (maker.form, maker.samples, maker.raters, maker.ratings) = (
-                form, samples, raters, ratings ?? min(3, raters)
-            )
-            (maker.checks, maker.seed, maker.real) = (checks, seed, real)
+            maker.form = form
+            maker.samples = samples
+            maker.raters = raters
+            maker.ratings = ratings ?? min(3, raters)
+            maker.checks = checks
+            maker.seed = seed
+            maker.real = real
             maker.variantNames = systems.map(ScoreOptions.list) ?? []
             let folder =
                 out.map { URL(fileURLWithPath: $0, isDirectory: true) }

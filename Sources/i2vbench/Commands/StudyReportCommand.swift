@@ -49,7 +49,8 @@ extension StudyCommand {
             guard var joined = try JoinedReport(runs, withPeople: false) else { return }
             joined.content.people = results.people(in: joined.content)
             guard let people = joined.content.people else { return }
-            // The folder of a run's report may show a later run by now.
+            // The folder that the study has recorded may show a later run by now. So if it is inside the results folder, ask
+            // where this run's report belongs today.
             let source = try ExperimentResults(in: runs[0].report.store, run: runs[0].report.record.id).runs[
                 0]
             let isInResults = (runs[0].home.path + "/").hasPrefix(source.store.absolute(""))

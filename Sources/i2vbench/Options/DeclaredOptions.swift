@@ -2,10 +2,12 @@ import ArgumentParser
 import Generators
 import I2VBenchKit
 
-/// Options that are declared in a list: those of the bundled generators, and the `PlanOption`s.
+/// Parses options that are declared as data instead of as `@Option` properties: those of the bundled generators, such as
+/// `--steps`, and the `PlanOption`s, such as `--seeds`, which are also keys of plan files.
 ///
-/// The parser finds options by reflection. This type reflects as if it had one property for every option, so a new entry of the
-/// list is parsed, described and completed without a change here.
+/// ArgumentParser finds options by reflection, and fills them by decoding. This type has a custom mirror that pretends to have
+/// one property for each entry of `Selection.options`. A new entry is therefore parsed, described and completed without a change
+/// here.
 struct DeclaredOptions<Selection: OptionSelection>: ParsableArguments, CustomReflectable {
     private let fields: [Field]
 
@@ -164,16 +166,20 @@ private struct Field {
         switch option.kind {
         case .integer:
             let parsed = try values.decode(Option<Int?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .integer($0) })
+            wrapper = parsed
+            value = parsed.wrappedValue.map { .integer($0) }
         case .number:
             let parsed = try values.decode(Option<Double?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .number($0) })
+            wrapper = parsed
+            value = parsed.wrappedValue.map { .number($0) }
         case .text, .path, .choice:
             let parsed = try values.decode(Option<String?>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue.map { .text($0) })
+            wrapper = parsed
+            value = parsed.wrappedValue.map { .text($0) }
         case .flag:
             let parsed = try values.decode(Flag<Bool>.self, forKey: key)
-            (wrapper, value) = (parsed, parsed.wrappedValue ? .flag(true) : nil)
+            wrapper = parsed
+            value = parsed.wrappedValue ? .flag(true) : nil
         }
         guard let value else { return }
         entries =

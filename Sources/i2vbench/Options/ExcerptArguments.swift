@@ -133,9 +133,9 @@ struct ExcerptArguments: ParsableArguments {
             "--latex": !latex.isEmpty, "--cite": !cite.isEmpty, "--latex-caption": latexCaption != nil,
             "--quote": !quote.isEmpty, "--seed-std": seedStd, "--seconds": seconds,
         ]
-        guard !isSingle,
-            let unused = (Array(others) + (isPaper ? [] : Array(selecting))).first(where: \.value)
-        else { return }
+        // The options that select and rename also apply to the tables of `--paper`.
+        let needingSingle = Array(others) + (isPaper ? [] : Array(selecting))
+        guard !isSingle, let unused = needingSingle.first(where: \.value) else { return }
         throw ValidationError(
             "\(unused.key) applies to one table or figure. Add --table NAME or --figure NAME.")
     }

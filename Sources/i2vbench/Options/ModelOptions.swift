@@ -19,8 +19,8 @@ struct ModelOptions: ParsableArguments {
     @OptionGroup var shared: PlanArguments<Groups.Generating>
 
     func validate() throws {
-        if let odd = customOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {
-            throw ValidationError("--generator-option: expected name=value, found “\(odd)”.")
+        if let malformed = customOptions.first(where: { !$0.contains("=") || $0.hasPrefix("=") }) {
+            throw ValidationError("--generator-option: expected name=value, found “\(malformed)”.")
         }
     }
 }

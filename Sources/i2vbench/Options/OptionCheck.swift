@@ -32,9 +32,11 @@ struct OptionCheck {
         let words = Array(arguments.prefix { $0 != "--" })
         options = words.indices.filter { words[$0].hasPrefix("--") }.map { index in
             let parts = words[index].split(separator: "=", maxSplits: 1).map(String.init)
+            // `--metrics fvd` takes two words, and `--metrics=fvd` one.
+            let wordCount = 3 - parts.count
             return Given(
                 option: parts[0], value: parts.count > 1 ? parts[1] : words.dropFirst(index + 1).first,
-                wordAfterValue: words.dropFirst(index + 3 - parts.count).first)
+                wordAfterValue: words.dropFirst(index + wordCount).first)
         }
     }
 
@@ -57,14 +59,14 @@ struct OptionCheck {
         var others: [String] = []
         var values: [String] = []
         var position: Int?
-        var rest = arguments[...]
-        while let word = rest.first, word != "--" {
-            rest.removeFirst()
+        var remaining = arguments[...]
+        while let word = remaining.first, word != "--" {
+            remaining.removeFirst()
             if word.hasPrefix(option + "=") {
                 values.append(String(word.dropFirst(option.count + 1)))
-            } else if word == option, let value = rest.first, !value.hasPrefix("--") {
+            } else if word == option, let value = remaining.first, !value.hasPrefix("--") {
                 values.append(value)
-                rest.removeFirst()
+                remaining.removeFirst()
             } else {
                 others.append(word)
                 continue
@@ -73,7 +75,7 @@ struct OptionCheck {
         }
         guard let position, values.count > 1 else { return arguments }
         others.insert(contentsOf: [option, values.uniqued().joined(separator: ",")], at: position)
-        return others + rest
+        return others + remaining
     }
 
     /// Throws a better error if the parser has rejected a command line because of metrics without commas, as in `--metrics fvd

@@ -4,7 +4,9 @@ import Generators
 import I2VBenchKit
 import Reports
 
-/// The `PlanOption`s of one group, as a command takes them.
+/// The command-line form of one group of `PlanOption`s, which are the options that are also keys of plan files.
+///
+/// A command declares `@OptionGroup var margin: PlanArguments<Groups.Margin>` to take all options of that group.
 typealias PlanArguments<Group: PlanGroup> = DeclaredOptions<Group>
 
 protocol PlanGroup: OptionSelection {

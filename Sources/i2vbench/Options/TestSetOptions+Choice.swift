@@ -19,11 +19,12 @@ extension TestSetOptions {
         if known == nil, let data, ManifestText.namesTables(name) {
             return Choice(id: "folder", files: data, table: name)
         }
-        guard known != name, !isDataset, data == nil, PathKind(at: FieldPattern.root(ofTestSet: name)) != nil
-        else {
-            return Choice(id: known ?? name, files: data)
+        // A path of the user's takes precedence over a test set that is only spelt like it, unless that is a dataset.
+        let mayBePath = known != name && !isDataset && data == nil
+        if mayBePath, PathKind(at: FieldPattern.root(ofTestSet: name)) != nil {
+            return Choice(id: "folder", files: name)
         }
-        return Choice(id: "folder", files: name)
+        return Choice(id: known ?? name, files: data)
     }
 
     /// Reads the samples of a test set, as `sweep` does with the same options.

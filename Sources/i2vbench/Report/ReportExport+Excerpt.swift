@@ -11,12 +11,12 @@ extension ReportExport {
             printToStandardError(.routine("\(name) has not been run yet"))
         }
         if try !options.paper && isByTestSet() {
-            let testSets = try found.grouped(by: \.name).map {
+            let testSets = try allRuns.grouped(by: \.name).map {
                 try testSet(joined($0), named: $0[0].name)
             }
             return try ExcerptMaker(testSets).files(for: request)
         }
-        let runs = try found.map(read)
+        let runs = try allRuns.map(read)
         if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
             return try ExcerptMaker([testSet(joined)]).files(for: request)
         }
@@ -35,11 +35,11 @@ extension ReportExport {
     /// Groups runs by test set. Runs that share its name but cannot be joined, such as two folders of videos, are named after
     /// their results folders.
     private func testSets(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
-        try runs.grouped(by: \.report.testSetName).flatMap { alike -> [ExcerptMaker.TestSet] in
-            if let joined = try JoinedReport(alike, withPublished: options.withPublished) {
+        try runs.grouped(by: \.report.testSetName).flatMap { runsOfName -> [ExcerptMaker.TestSet] in
+            if let joined = try JoinedReport(runsOfName, withPublished: options.withPublished) {
                 return [try testSet(joined)]
             }
-            return try alike.map { run in
+            return try runsOfName.map { run in
                 try testSet(
                     JoinedReport(run.report, home: run.home, withPublished: options.withPublished),
                     named: run.home.lastPathComponent)
@@ -68,7 +68,8 @@ extension ReportExport {
         }
 
         let folder = URL(fileURLWithPath: out, isDirectory: true)
-        // The origin has the files' names, so that other tables, figures and formats stay.
+        // The folder records an origin for each export, and a new export replaces the files of the same origin. With the file
+        // names in it, other tables, figures and formats stay.
         let origin = ReportFolder.Origin("`\(command)` for \(files.map(\.path).joined(separator: ", "))")
         try guarding([ExportTarget(files.map(\.path), in: folder)]) {
             let written = try ReportFolder.write(

@@ -11,13 +11,13 @@ extension ReportExport {
         var names = results.flatMap(\.testSets).map(\.name).uniqued()
         var reports: [String: JoinedReport] = [:]
         if !options.paper, try isByTestSet() {
-            for runs in found.grouped(by: \.name) { reports[runs[0].name] = try joined(runs) }
+            for runs in allRuns.grouped(by: \.name) { reports[runs[0].name] = try joined(runs) }
         } else if !options.paper {
-            names = [found[0].name]
-            reports[names[0]] = try JoinedReport(found.map(read), withPublished: options.withPublished)
+            names = [allRuns[0].name]
+            reports[names[0]] = try JoinedReport(allRuns.map(read), withPublished: options.withPublished)
         }
         guard !reports.isEmpty else {
-            let tables = try file.contents(of: paperDocument(testSetsOfPaper(found.map(read))))
+            let tables = try file.contents(of: paperDocument(testSetsOfPaper(allRuns.map(read))))
             guard let tables else { throw file.wrongEnding(for: "the papers' tables") }
             return try target.write(Array(tables.utf8))
         }

@@ -22,8 +22,8 @@ extension ReportExport {
     private func writeReports(formats: Set<ReportFormat>) throws {
         if !options.paper, try isByTestSet() { return try writeTestSets(formats: formats) }
 
-        let runs = try found.map(read)
-        let folder = try folder(otherwise: runs.count == 1 && !options.paper ? found[0].destination : nil)
+        let runs = try allRuns.map(read)
+        let folder = try folder(otherwise: runs.count == 1 && !options.paper ? allRuns[0].destination : nil)
         if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
             try writer(formats).write(joined, to: folder)
             try removeLeftovers()
@@ -74,7 +74,7 @@ extension ReportExport {
     }
 
     private func writeTestSets(formats: Set<ReportFormat>) throws {
-        let folder = try folder(otherwise: only?.destination)
+        let folder = try folder(otherwise: onlyExperiment?.destination)
         try ReportFolder(folder).requireFree(
             ReportFolder.mainFiles(of: formats.intersection([.markdown, .html])))
         let byName = results.flatMap(\.testSets).grouped(by: \.name)
@@ -90,12 +90,12 @@ extension ReportExport {
         try removeLeftovers()
         var document = try document(of: testSets)
         document.isBesidePaperTables =
-            folder.standardizedFileURL.path == only?.folder.standardizedFileURL.path
+            folder.standardizedFileURL.path == onlyExperiment?.folder.standardizedFileURL.path
         var groups = ReportFolder.Group.all(of: formats).intersection(SweepDocument.groups)
         if formats.contains(.markdown) { groups.insert(.charts) }
         try ReportFolder.update(folder, replacing: groups, note: printToStandardError) { files in
             try document.write(to: files, formats: formats)
-            if isBundle, let plan = only?.experiment?.plan {
+            if isBundle, let plan = onlyExperiment?.experiment?.plan {
                 try files.write(shortPaths?.message(plan) ?? plan, as: "plan.yaml", in: .plan)
             }
             if isBundle, let commands = try shortPaths?.commands(results.commands()) {

@@ -3,6 +3,9 @@ import I2VBenchKit
 import Store
 
 // Keeps a trial, which is an experiment with only some of the samples, from replacing the exported results of a whole sweep.
+//
+// For example, a user exports `results.md` from a full sweep, tries something with `--limit 4`, and repeats the `report` command.
+// That is rejected, unless the trial is named by its number, as in `runs/demo@3`.
 extension ReportExport {
     private struct Trial {
         var folder: String
@@ -14,7 +17,7 @@ extension ReportExport {
     var reportFolders: [ExportTarget] {
         guard let out else { return [] }
         let folder = URL(fileURLWithPath: out, isDirectory: true)
-        let subfolders = found.map(\.name).uniqued().map {
+        let subfolders = allRuns.map(\.name).uniqued().map {
             ExperimentResults.subfolder(ofTestSet: $0, in: folder)
         }
         return ([folder] + subfolders).map { ExportTarget(reportIn: $0) }

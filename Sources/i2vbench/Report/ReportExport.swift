@@ -5,6 +5,11 @@ import I2VBenchKit
 import Store
 
 /// The results that `report` shows, grouped into the reports that its options ask for.
+///
+/// `--out` and the other options choose among three outputs, each in its own extension: a folder, a single file, or one table or
+/// figure. Runs over the same samples are joined into one report. The test sets of a sweep get a report each. Runs on different
+/// built-in test sets are shown in the layout of the papers' tables. A bundle is a folder that also has the videos and the
+/// database, to be sent to somebody else.
 struct ReportExport {
     let results: [ExperimentResults]
     let request: ExcerptRequest
@@ -17,9 +22,9 @@ struct ReportExport {
     /// a terminal.
     let shortPaths: ShortPaths?
 
-    var found: [ExperimentResults.Run] { results.flatMap(\.runs) }
+    var allRuns: [ExperimentResults.Run] { results.flatMap(\.runs) }
     /// The results if there is only one experiment, and otherwise nil.
-    var only: ExperimentResults? { results.count == 1 ? results[0] : nil }
+    var onlyExperiment: ExperimentResults? { results.count == 1 ? results[0] : nil }
 
     init(_ results: [ExperimentResults], request: ExcerptRequest, by options: ReportCommand) throws {
         self.results = results
@@ -34,8 +39,8 @@ struct ReportExport {
         out = staysInBundle ? ownFolder?.relativePath : options.out
         isBundle = options.bundle || staysInBundle
 
-        let isForOthers = out != nil || isBundle || options.excerpt.isSingle && !request.options.listsRows
-        shortPaths = try isForOthers ? ShortPaths(of: runs) : nil
+        let isExport = out != nil || isBundle || options.excerpt.isSingle && !request.options.listsRows
+        shortPaths = try isExport ? ShortPaths(of: runs) : nil
     }
 
     func shown(_ content: ReportContent) -> ReportContent { shortPaths.map(content.shortening) ?? content }
@@ -50,9 +55,10 @@ struct ReportExport {
     func document(of testSets: [SweepDocument.TestSet]) throws -> SweepDocument {
         let commands = try results.commands()
         return SweepDocument(
-            title: only?.title ?? "Results by test set", command: shortPaths?.commands(commands) ?? commands,
+            title: onlyExperiment?.title ?? "Results by test set",
+            command: shortPaths?.commands(commands) ?? commands,
             testSets,
-            paperTables: only?.paperTables ?? [:])
+            paperTables: onlyExperiment?.paperTables ?? [:])
     }
 
     /// The runs in the layout of the papers' tables, which is also the only one for runs on different test sets.
@@ -61,15 +67,19 @@ struct ReportExport {
         guard options.paper || Set(reports.map(\.content.testSet.id)).count > 1 else {
             let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
             let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
-            let strangers = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
-            let names = strangers.prefix(3).joined(separator: ", ") + (strangers.count > 3 ? ", …" : "")
+            let unsharedSamples = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
+            let names =
+                unsharedSamples.prefix(3).joined(separator: ", ") + (unsharedSamples.count > 3 ? ", …" : "")
+            let problem =
+                if names.isEmpty {
+                    "others"
+                } else if common.isEmpty {
+                    "no sample that all experiments have"
+                } else {
+                    "samples that some experiments lack: \(names)"
+                }
             throw RunnerError.option(
-                "runs", expected: "experiments over the same samples",
-                found: names.isEmpty
-                    ? "others"
-                    : common.isEmpty
-                        ? "no sample that all experiments have"
-                        : "samples that some experiments lack: \(names)",
+                "runs", expected: "experiments over the same samples", found: problem,
                 advice: "Score the folders together: `i2vbench score A B` matches their videos.")
         }
         let status = reports.compactMap(\.content.provenance.testSetStatus).first { $0 != .current }
@@ -119,7 +129,8 @@ struct ReportExport {
     /// Joins the runs of one test set into one report.
     func joined(_ runs: [ExperimentResults.Run]) throws -> JoinedReport {
         var stored = try runs.map(read)
-        // One experiment knows how many test sets share its error rate, also if a bundle has only one of them.
+        // Statistical tests are corrected for the number of test sets. A single experiment has recorded that number, even if a
+        // bundle has only one of them. For several experiments, it is counted here.
         if results.count > 1 {
             let testSetCount = Set(results.flatMap(\.testSets).map(\.name)).count
             for index in stored.indices { stored[index].report.testSetCount = testSetCount }

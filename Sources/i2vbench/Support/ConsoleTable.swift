@@ -78,8 +78,9 @@ struct ConsoleTable {
                 return title.wrapped(to: max(minimum, cells, longestWord))
             }
         }
-        let roomy = broken(at: 14)
-        return width(of: Array(header.indices), widths(roomy)) <= Self.lineWidth ? roomy : broken(at: 0)
+        let lightlyWrapped = broken(at: 14)
+        return width(of: Array(header.indices), widths(lightlyWrapped)) <= Self.lineWidth
+            ? lightlyWrapped : broken(at: 0)
     }
 
     private func widths(_ headings: [[String]]) -> [Int] {
@@ -158,15 +159,15 @@ extension String {
     /// Breaks the words that are still too long, which are paths. A shell joins such lines again.
     var withWrappedPaths: String {
         let lines = components(separatedBy: "\n").map { line in
-            var rest = line[...]
+            var remainder = line[...]
             var text = ""
-            while String(rest).terminalWidth > ConsoleTable.lineWidth {
-                var start = rest.prefix(ConsoleTable.lineWidth - 1)
+            while String(remainder).terminalWidth > ConsoleTable.lineWidth {
+                var start = remainder.prefix(ConsoleTable.lineWidth - 1)
                 while String(start).terminalWidth >= ConsoleTable.lineWidth { start.removeLast() }
                 text += start + "\\\n"
-                rest = rest.dropFirst(start.count)
+                remainder = remainder.dropFirst(start.count)
             }
-            return text + rest
+            return text + remainder
         }
         return lines.joined(separator: "\n")
     }

@@ -4,20 +4,22 @@ import Generators
 import I2VBenchKit
 import Tensor
 
-/// Runs one command on several devices: this program is started again for each, with the same arguments and a shard of the plan.
+/// Runs one command on several devices, as with `--device cuda:0,1`.
 ///
-/// All work in the coordinator's store, so there is nothing to merge, and a run can be resumed with other devices.
+/// The process that the user started is the coordinator. It starts i2vbench again for each device, with the same arguments, and
+/// gives each of these workers a shard (a part of the videos). All write to the same database, so there is nothing to merge, and
+/// a run can be resumed with other devices.
 struct DeviceProcesses: ShardProcesses {
     let devices: [Device]
 
     /// The environment variable that tells a worker its work and device, as `PLAN i/n cuda:1`. It is not an option, so that all
     /// processes record the same command line.
     fileprivate static let variable = "I2VBENCH_DEVICE_SHARD"
-    /// Seconds between two looks at the progress.
+    /// Seconds between two readings of the progress.
     private static let pollSeconds = 2.0
 
-    /// A process and the pipe that it watches: a byte asks it to stop after its video, and the pipe's end, which also comes when
-    /// the coordinator is killed, ends it at once.
+    /// A worker, and the pipe that is its standard input. Writing a byte asks the worker to stop after its current video. Closing
+    /// the pipe ends it at once, which also happens if the coordinator is killed.
     private struct Child {
         let process = Process()
         let pipe = Pipe()
@@ -63,7 +65,8 @@ struct DeviceProcesses: ShardProcesses {
         child.process.arguments = Array(CommandLine.arguments.dropFirst())
         var environment = ProcessInfo.processInfo.environment
         environment[Self.variable] = work
-        // A process that sees only its own GPU cannot occupy another, and may have a MIG instance.
+        // Show the worker only its own GPU, so that it cannot occupy another. This is also how a MIG instance (a partition of a
+        // GPU) is chosen. The worker then calls its GPU `cuda:0`.
         if let entry = DeviceList.visibleEntry(of: device) { environment["CUDA_VISIBLE_DEVICES"] = entry }
         child.process.environment = environment
         child.process.standardInput = child.pipe

@@ -70,24 +70,24 @@ struct DryRun {
         func sum(_ count: (PlanEstimate) -> Int) -> Int { estimates.map(count).reduce(0, +) }
         let shared = previews.reduce(0) { $0 + $1.sharedVideos }
         let videos = sum(\.videos) - shared
-        var whole = estimates[0]
-        whole.missingVideos = sum(\.missingVideos)
-        whole.missingScores = sum(\.missingScores)
-        whole.generationSeconds = whole.generationSeconds.map { _ in
+        var totalEstimate = estimates[0]
+        totalEstimate.missingVideos = sum(\.missingVideos)
+        totalEstimate.missingScores = sum(\.missingScores)
+        totalEstimate.generationSeconds = totalEstimate.generationSeconds.map { _ in
             estimates.compactMap(\.generationSeconds).reduce(0, +)
         }
-        whole.scoringSeconds = whole.scoringSeconds.map { _ in
+        totalEstimate.scoringSeconds = totalEstimate.scoringSeconds.map { _ in
             estimates.compactMap(\.scoringSeconds).reduce(0, +)
         }
-        whole.networks = estimates.flatMap(\.networks)
-        whole.untimed = estimates.flatMap(\.untimed).uniqued()
+        totalEstimate.networks = estimates.flatMap(\.networks)
+        totalEstimate.untimed = estimates.flatMap(\.untimed).uniqued()
         let weights = downloads.isEmpty ? "" : ", and \(ByteText.text(downloads.bytes)) for the weights"
         return DryRunText.table([
             .init("total", [CountText.text(previews.count, "test set")]),
-            .init("videos", ["\(videos), \(whole.missingVideos) still to do"]),
+            .init("videos", ["\(videos), \(totalEstimate.missingVideos) still to do"]),
             .init("download", [downloads.isEmpty ? "nothing" : downloads.summary]),
             .init("licences", isVerbose ? downloads.licences : []),
-            .init("time", [DryRunText(plan: previews[0].plan, estimate: whole).time]),
+            .init("time", [DryRunText(plan: previews[0].plan, estimate: totalEstimate).time]),
             .init("memory", ["about \(ByteText.text(estimates.map(\.memory).max() ?? 0))"]),
             .init("disk", ["about \(ByteText.text(sum(\.disk)))\(weights)"]),
         ])

@@ -99,9 +99,11 @@ struct DryRunText {
                 "download",
                 [preview.flatMap { $0.downloads.isEmpty ? nil : $0.downloads.summary + licenceHint }]),
             Fact("licences", isNamed || !isVerbose ? [] : preview?.downloads.licences ?? []),
-            Fact("videos", ["\(estimate.videos)\(Self.open(estimate.missingVideos))\(shared ?? "")"]),
+            Fact(
+                "videos", ["\(estimate.videos)\(Self.stillToDoSuffix(estimate.missingVideos))\(shared ?? "")"]
+            ),
             Fact("stops", [stopping]),
-            Fact("scores", ["\(estimate.scores)\(Self.open(estimate.missingScores))"]),
+            Fact("scores", ["\(estimate.scores)\(Self.stillToDoSuffix(estimate.missingScores))"]),
             Fact("time", [time]),
             Fact("memory", ["about \(ByteText.text(estimate.memory))"]),
             Fact("disk", [disk]),
@@ -121,12 +123,12 @@ struct DryRunText {
         guard !isVerbose else { return all.map { $0.name + $0.label } }
         // Names of variants may have commas.
         let separator = all.contains { $0.name.contains(",") } ? "; " : ", "
-        return all.grouped(by: \.label).map { alike in
-            let names = alike.map(\.name)
+        return all.grouped(by: \.label).map { sameLabel in
+            let names = sameLabel.map(\.name)
             let shown =
                 names.count > Self.shownEntries
                 ? names.prefix(3) + ["…", names[names.count - 1]] : names[...]
-            return shown.joined(separator: separator) + alike[0].label
+            return shown.joined(separator: separator) + sameLabel[0].label
         }
     }
 
@@ -227,25 +229,29 @@ struct DryRunText {
             + [plan.stoppingNote].compactMap(\.self)
     }
 
-    private static func open(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
+    private static func stillToDoSuffix(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
 
     var time: String {
-        guard let making = estimate.generationSeconds, let scoring = estimate.scoringSeconds else {
+        guard let generating = estimate.generationSeconds, let scoring = estimate.scoringSeconds else {
             return "unknown: the device cannot be used on this machine (`i2vbench doctor` says why)"
         }
-        let parts = [(making, "to generate"), (scoring, "to score")]
+        let parts = [(generating, "to generate"), (scoring, "to score")]
             .filter { $0.0 > 0 }.map { "\(ProgressReporter.duration($0)) \($1)" }
         let names = estimate.untimed.joined(separator: ", ")
         if !names.isEmpty, parts.isEmpty { return "unknown until \(names) has generated a video" }
-        let rest = names.isEmpty ? "" : ", plus an unknown time to generate with \(names)"
-        guard parts.isEmpty else { return "about " + parts.joined(separator: ", ") + spread + rest }
-        return plan.metrics.contains { $0.unavailable != nil }
-            ? "none until the missing weights are downloaded"
-            : estimate.missingVideos + estimate.missingScores == 0 ? "nothing left to do" : "under a second"
+        let untimedSuffix = names.isEmpty ? "" : ", plus an unknown time to generate with \(names)"
+        guard parts.isEmpty else {
+            return "about " + parts.joined(separator: ", ") + rangeSuffix + untimedSuffix
+        }
+        if plan.metrics.contains(where: { $0.unavailable != nil }) {
+            return "none until the missing weights are downloaded"
+        }
+        return estimate.missingVideos + estimate.missingScores == 0 ? "nothing left to do" : "under a second"
     }
 
-    /// The shortest and the longest time for scoring, where the usual one is a quarter off for either.
-    private var spread: String {
+    /// A text such as ` (2 min to 5 min, depending on …)`, for networks whose time depends on the videos' content. It is empty
+    /// for short work, and unless a bound differs from the usual time by a factor of more than 1.25.
+    private var rangeSuffix: String {
         let usual = estimate.scoringSeconds ?? 0
         let least = estimate.networks.compactMap(\.fewerSeconds).reduce(usual, -)
         let most = estimate.networks.compactMap(\.furtherSeconds).reduce(usual, +)
@@ -359,7 +365,7 @@ struct DryRunText {
         "\(settings.width)×\(settings.height), \(settings.frames) frames"
     }
 
-    private static let awaited = " (official weights, to be downloaded)"
+    private static let toBeDownloadedLabel = " (official weights, to be downloaded)"
 
     private func label(_ variant: Variant) -> String {
         if let found = preview?.inputs.models.first(where: { $0.id == variant.id }) {
@@ -367,14 +373,16 @@ struct DryRunText {
         }
         guard variant.kind == .generated else { return "" }
         if variant.isControl == true { return " (control)" }
-        if preview?.hasStandInGenerator == true, variant.weights == .synthetic { return Self.awaited }
+        if preview?.hasStandInGenerator == true, variant.weights == .synthetic {
+            return Self.toBeDownloadedLabel
+        }
         if variant.standIn == .small { return " (the small model, not the published one)" }
         return " (\(variant.weights?.rawValue ?? "external") weights)"
     }
 
     private func label(_ metric: MetricInfo) -> String {
         if plan.findings.defaultMetrics?.leftOut.contains(metric.id) == true { return " (left out)" }
-        if preview?.downloads.metrics.contains(metric.id) == true { return Self.awaited }
+        if preview?.downloads.metrics.contains(metric.id) == true { return Self.toBeDownloadedLabel }
         if let unavailable = metric.unavailable { return " unavailable: " + unavailable.reason }
         return metric.weights.map { " (\($0.rawValue) weights)" } ?? ""
     }

@@ -5,6 +5,13 @@ import I2VBenchKit
 import Reports
 
 /// Notices when the folders given to `score` were probably meant differently, and says what to type instead.
+///
+/// `score` takes each argument as a model, and its subfolders as categories. Hints cover four likely mistakes:
+///
+/// - `score out/`, where `out/A` and `out/B` are models;
+/// - `score cats/ dogs/`, where both are parts of one model's videos;
+/// - `score 1/ 2/ 3/`, where each folder is a sample with files such as `ours.mp4` and `baseline.mp4`;
+/// - `score cfg1/ cfg4/ cfg7/`, where the numbers are values of a setting.
 enum FolderHints {
     /// Returns the hint, or nil if the folders seem to be meant as they were scored.
     ///
@@ -40,7 +47,8 @@ enum FolderHints {
         let categories = content.testSet.categories.map(\.name)
         let areNumbered =
             categories.count > 1 && Set(categories.map { $0.filter { !$0.isNumber } }).count == 1
-        let subfolders = (haveSameNames ? names.keys.sorted() : areNumbered ? categories : [])
+        guard haveSameNames || areNumbered else { return nil }
+        let subfolders = haveSameNames ? names.keys.sorted() : categories
         guard !subfolders.isEmpty, subfolders.allSatisfy({ isFolder("\(folder)/\($0)") }) else { return nil }
 
         let note =
@@ -52,7 +60,9 @@ enum FolderHints {
             + "      To compare them as models or checkpoints: i2vbench score \(pattern(folder, "*/"))"
     }
 
-    /// Whether folders look like those of a project page, with one video of each model.
+    /// Whether each folder seems to be a sample that holds one video of each model, as on the web page of a paper.
+    ///
+    /// That is so if the files have names such as `ours.mp4`, or if the folders are numbered 1, 2, 3, … and outnumber the files.
     private static func areSamples(_ folders: [String], holding files: Set<String>) -> Bool {
         guard files.count > 1, !files.contains(where: { $0.contains("/") }) else { return false }
         func namesModel(_ name: String) -> Bool {
@@ -63,8 +73,9 @@ enum FolderHints {
         if folders.contains(where: namesModel) { return false }
         if files.contains(where: namesModel) { return true }
         let numbers = folders.compactMap { Int($0) }
-        let areCounted = numbers.count == folders.count && numbers.allSatisfy { $0 <= numbers.count }
-        return areCounted && folders.count > files.count
+        let areNumberedInSequence =
+            numbers.count == folders.count && numbers.allSatisfy { $0 <= numbers.count }
+        return areNumberedInSequence && folders.count > files.count
     }
 
     private static func samplesAdvice(_ parent: String, _ example: String) -> String {

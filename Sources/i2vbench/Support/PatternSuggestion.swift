@@ -35,27 +35,28 @@ struct PatternSuggestion {
                 return nil
             }
         }
-        guard factors.contains(where: { !$0.hasPrefix(Self.anonymous) }) else { return nil }
+        guard factors.contains(where: { !$0.hasPrefix(Self.fallbackName) }) else { return nil }
     }
 
-    private static let anonymous = "factor"
+    private static let fallbackName = "factor"
 
     private static func tokens(of path: String) -> [String] {
         let trimmed = path.count > 1 && path.hasSuffix("/") ? path.dropLast() : path[...]
         return trimmed.matches(of: #/[0-9]+(?:\.[0-9]+)?(?:e-?[0-9]+)?|\p{L}+|./#).map { String($0.output) }
     }
 
-    /// The word that is joined to the number, or else the one before it in the same folder's name.
+    /// Names a varying number after the word before it (`cfg7`), after it (`25steps`), or before a separator (`cfg_7`). If there
+    /// is no such word, it is called `factor1`, `factor2` and so on.
     private func name(ofNumberAt position: Int, in rows: [[String]]) -> String {
         let first = rows[0]
         let isSeparated = position > 0 && first[position - 1] != "/"
-        let neighbours = [position - 1, position + 1] + (isSeparated ? [position - 2] : [])
-        let words = neighbours.filter { index in
+        let nearbyPositions = [position - 1, position + 1] + (isSeparated ? [position - 2] : [])
+        let words = nearbyPositions.filter { index in
             first.indices.contains(index) && first[index].first?.isLetter == true
                 && rows.allSatisfy { $0[index] == first[index] }
         }
-        let taken = factors + ["model", "sample", "category"]
-        return words.map { first[$0] }.first { !taken.contains($0) }
-            ?? "\(Self.anonymous)\(factors.count + 1)"
+        let usedNames = factors + ["model", "sample", "category"]
+        return words.map { first[$0] }.first { !usedNames.contains($0) }
+            ?? "\(Self.fallbackName)\(factors.count + 1)"
     }
 }

@@ -3,6 +3,9 @@ import I2VBenchKit
 import Reports
 
 /// The results as a command prints them: the remarks on its runs, each once, then the main table and the findings.
+///
+/// A remark says how the inputs were read, or what has failed. A finding is a line of the report's first page that sums up the
+/// comparisons of a model or setting.
 struct ResultScreen {
     /// One test set, with its name if there are several.
     struct Run {
@@ -20,7 +23,7 @@ struct ResultScreen {
     var announced: Set<Note.Topic> = []
 
     /// The kinds of findings that are not printed, because the remarks and the legend cover them.
-    private static let remarked: Set<Finding.Kind> = [.unfinished, .failures, .inputs]
+    private static let kindsCoveredByRemarks: Set<Finding.Kind> = [.unfinished, .failures, .inputs]
 
     var text: String {
         let tables = runs.map {
@@ -29,7 +32,7 @@ struct ResultScreen {
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
-        let lines = page.findings.filter { !Self.remarked.contains($0.kind) }.map(\.plain)
+        let lines = page.findings.filter { !Self.kindsCoveredByRemarks.contains($0.kind) }.map(\.plain)
         let findings = lines.flatMap { line in
             line.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "- " : "  ") + $1
@@ -38,8 +41,8 @@ struct ResultScreen {
         let main = (table ?? page.table).beside(page.findings)
         let results =
             [SummaryTable(main, isDetailed: isDetailed, announced: announced).text]
-            + once(tables.map(\.totals))
-        let remarks = once(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
+            + mergedAcrossTestSets(tables.map(\.totals))
+        let remarks = mergedAcrossTestSets(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
         let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
@@ -58,8 +61,9 @@ struct ResultScreen {
         tables.remarks(isDetailed: table != nil).filter { !announced.contains($0.topic) }.map(\.line)
     }
 
-    /// Each line once, after the names of its test sets unless all have it.
-    private func once(_ lines: [[String]]) -> [String] {
+    /// Merges the lines of several test sets. A line that all have is printed once. Any other gets the names of its test sets in
+    /// front.
+    private func mergedAcrossTestSets(_ lines: [[String]]) -> [String] {
         lines.flatMap(\.self).uniqued().map { line in
             let names = zip(runs, lines).filter { $1.contains(line) }.compactMap(\.0.name)
             return names.isEmpty || names.count == runs.count

@@ -14,7 +14,8 @@ struct JSONResult: Encodable {
         summary = report.summary(folder: folder)
         record = withTests ? JSONRenderer().summary(of: report) : JSONRenderer().values(of: report)
         if perVideo {
-            (record.content.scores, record.content.curves) = (report.content.scores, report.content.curves)
+            record.content.scores = report.content.scores
+            record.content.curves = report.content.curves
         }
     }
 

@@ -6,6 +6,10 @@ import Samples
 import Store
 
 /// An argument that names results: a folder, `FOLDER@EXPERIMENT`, `FOLDER:RUN`, or the number of a run in `--store`.
+///
+/// An experiment is one command as it was run, and has a run for each test set. `runs/demo` is the folder's last experiment,
+/// `runs/demo@2` its second, `runs/demo/outdoor` one test set, and `runs/demo:5` the run with the id 5. The folder may also be an
+/// exported report, which leads to its database, or a sweep whose shards are not merged yet.
 struct RunReference: ExpressibleByArgument, Hashable {
     static let help =
         "A results folder for its last experiment, FOLDER@N for another, or FOLDER/TESTSET for one test set."
@@ -124,7 +128,8 @@ struct RunReference: ExpressibleByArgument, Hashable {
 
     private func results(in stored: Store, at location: StoreLocation) throws -> ExperimentResults {
         let store = try masksSecrets ? stored.withoutSecrets() : stored
-        // The database of a report may also have the experiments of that report's folder.
+        // A folder without its own database is either an exported report of one run, or a results folder that was made with
+        // `--store`. It is the latter if the database has an experiment of that folder with the reported run.
         let lastOfFolder = try location.reportFolder.flatMap { try store.lastExperiment(in: $0) }
         let isResultsFolder = lastOfFolder?.testSets.contains { $0.run == location.reportedRun } == true
         let folder = isResultsFolder ? location.reportFolder : location.folder

@@ -62,13 +62,14 @@ struct RunTables {
     }
 
     var perVideo: String {
-        let several = content.variants.count > 1
-        let seeded = content.variants.contains { !$0.seeds.isEmpty }
+        let hasSeveralModels = content.variants.count > 1
+        let hasSeeds = content.variants.contains { !$0.seeds.isEmpty }
         // Distribution metrics have no value for a single video.
         let metrics = content.metrics.filter { $0.describesSets != true }
         let marks = WeightMarks([content])
         var table = ConsoleTable(
-            ["video"] + (several ? ["model"] : []), numbers: (seeded ? ["seed"] : []) + metrics.map(\.title))
+            ["video"] + (hasSeveralModels ? ["model"] : []),
+            numbers: (hasSeeds ? ["seed"] : []) + metrics.map(\.title))
         let scores = Dictionary(grouping: content.scores, by: \.video)
         for video in content.scores.map(\.video).uniqued() {
             guard let variant = content.variants.first(where: { $0.id == video.variantID }) else { continue }
@@ -76,14 +77,14 @@ struct RunTables {
                 let value = scores[video]?.first { $0.metric == metric.id }?.value
                 return NumberFormat.cell(value, of: metric) + (value == nil ? "" : marks.mark(metric))
             }
-            let seed = seeded ? [video.seed.map(String.init) ?? ""] : []
-            table.rows.append([video.sample] + (several ? [variant.title] : []) + seed + values)
+            let seed = hasSeeds ? [video.seed.map(String.init) ?? ""] : []
+            table.rows.append([video.sample] + (hasSeveralModels ? [variant.title] : []) + seed + values)
         }
-        return table.text(repeatingLeading: 1 + (several ? 1 : 0) + (seeded ? 1 : 0))
+        return table.text(repeatingLeading: 1 + (hasSeveralModels ? 1 : 0) + (hasSeeds ? 1 : 0))
     }
 
     /// Says that a run is outdated, interrupted or still running, which is no failure of its videos.
-    private var pending: String? {
+    private var unfinishedNotice: String? {
         let videos = Set(content.scores.filter { $0.cause == .plain(.pending) }.map(\.video))
         if let status = content.provenance.testSetStatus, let caution = status.caution,
             status == .outdated || videos.isEmpty
@@ -106,7 +107,7 @@ struct RunTables {
         }
         var notes = shown.texts.map(Note.routine)
         notes += report.doubts { $0.outcome == .minor }.map(Note.routine) + unavailable + skips
-        if let pending { notes.append(Note(pending)) }
+        if let unfinishedNotice { notes.append(Note(unfinishedNotice)) }
         return notes + failures.map { Note($0) }
     }
 
@@ -120,7 +121,8 @@ struct RunTables {
     private var failures: [String] {
         let groups = FailureGroup.all(of: content.allFailures)
         let listed = groups.prefix(listsFailures ? .max : Self.mostFailureLines)
-        // With several reasons, a reader could not tell which one is meant. Unfinished work is only a consequence.
+        // A reason that was printed during the run is shortened to “for the reason above”, but only if there is just one.
+        // Unfinished work does not count as a reason, because it results from the others.
         let hasOneReason = Set(groups.map(\.cause)).subtracting([.plain(.unfinished)]).count == 1
 
         var lines = listed.map { group in
@@ -144,13 +146,13 @@ struct RunTables {
         let absent = content.metrics.filter {
             $0.unavailable != nil && !content.leftOutDefaults.contains($0.id)
         }
-        let misfits = absent.filter { $0.unavailable?.needsAnotherFile == true }
+        let withUnsuitableWeights = absent.filter { $0.unavailable?.needsAnotherFile == true }
         let missing = absent.filter { $0.unavailable?.needsAnotherFile == false }
 
-        var lines = misfits.grouped(by: reason).map { alike in
-            let cause = reason(alike[0])
+        var lines = withUnsuitableWeights.grouped(by: reason).map { entries in
+            let cause = reason(entries[0])
             return Note(
-                "not computed: \(alike.map(\.id).joined(separator: ", ")). \(cause)", about: .text(cause))
+                "not computed: \(entries.map(\.id).joined(separator: ", ")). \(cause)", about: .text(cause))
         }
         if let line = Note(missingWeightsOf: missing) { lines.append(line) }
         return lines + (listsFailures ? missing.map(reason).uniqued().map { Note($0) } : [])
@@ -166,9 +168,10 @@ struct RunTables {
             }
             return gap
         }
-        let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { alike in
-            let verb = alike[0].isFailure ? "failed" : alike.count == 1 ? "was skipped" : "were skipped"
-            return Note("\(alike.map(\.metric).joined(separator: ", ")) \(verb): \(alike[0].cause)")
+        let sets = gaps.grouped { ["\($0.isFailure)"] + $0.cause.parts }.map { entries in
+            let skipVerb = entries.count == 1 ? "was skipped" : "were skipped"
+            let verb = entries[0].isFailure ? "failed" : skipVerb
+            return Note("\(entries.map(\.metric).joined(separator: ", ")) \(verb): \(entries[0].cause)")
         }
         let skipped = content.scores.filter { $0.status == .skipped && $0.cause != .plain(.pending) }
             .filter { !content.leftOutDefaults.contains($0.metric) }
@@ -177,9 +180,10 @@ struct RunTables {
             .map { ReportContent.Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "") }
         // What all variants lack is said once.
         return sets
-            + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { alike in
-                let (group, variantIDs) = (alike[0], alike.map(\.variantID).uniqued())
-                let count = alike.reduce(0) { $0 + $1.videos.count }
+            + FailureGroup.all(of: skipped).grouped { $0.stages + [$0.reason] }.map { entries in
+                let group = entries[0]
+                let variantIDs = entries.map(\.variantID).uniqued()
+                let count = entries.reduce(0) { $0 + $1.videos.count }
                 let videos =
                     variantIDs.count > 1
                     ? "\(count) videos of \(variantIDs.joined(separator: ", "))" : described(group)

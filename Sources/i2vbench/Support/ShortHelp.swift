@@ -46,12 +46,12 @@ struct ShortHelp {
         let arguments = sections.filter { $0.title == Self.argumentsTitle }.flatMap(\.entries)
         let name = lines[usage].dropFirst(Self.usagePrefix.count).split(separator: " ")
             .prefix { $0.first?.isLetter == true }.joined(separator: " ")
-        let rest = details == nil ? "all options" : "all options, further details and exit codes"
+        let hiddenTopics = details == nil ? "all options" : "all options, further details and exit codes"
         let blocks: [[String]] = [
             lines[..<(details ?? usage)] + [lines[usage]],
             [Self.argumentsTitle + ":"] + arguments,
             ["COMMON OPTIONS:"] + common,
-            ["For \(rest): \(name) --help-hidden"],
+            ["For \(hiddenTopics): \(name) --help-hidden"],
         ]
         text = blocks.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }

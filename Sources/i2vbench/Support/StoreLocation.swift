@@ -3,8 +3,11 @@ import Foundation
 import I2VBenchKit
 import Store
 
-/// Finds the database for a path. That is the folder's own, that of the sweep whose test set it is, or the one that its report
-/// was made from.
+/// Finds the database for a path that the user gives. It tries these in order:
+///
+/// 1. the path itself, or `store.sqlite` in it;
+/// 2. `store.sqlite` in the parent folder, if the path is the subfolder of one of its test sets, such as `runs/plan/outdoor`;
+/// 3. the database that the folder's report was made from, as for an exported report.
 struct StoreLocation {
     /// The path of the database, which need not exist.
     private(set) var file: String
@@ -28,12 +31,12 @@ struct StoreLocation {
 
         let url = URL(fileURLWithPath: path, isDirectory: true)
         let real = url.standardizedFileURL.resolvingSymlinksInPath()
-        let isPlain =
+        let isFreeOfLinks =
             url.lastPathComponent == real.lastPathComponent && !path.parentFolder.isEmpty
             && url.path == real.path
-        let above = (isPlain ? path : real.path).parentFolder + "/store.sqlite"
-        if given == nil, try Self.hasTestSet(real.lastPathComponent, in: above) {
-            file = above
+        let parentDatabase = (isFreeOfLinks ? path : real.path).parentFolder + "/store.sqlite"
+        if given == nil, try Self.hasTestSet(real.lastPathComponent, in: parentDatabase) {
+            file = parentDatabase
             subfolder = real.lastPathComponent
             return
         }

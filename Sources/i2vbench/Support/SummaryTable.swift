@@ -4,6 +4,10 @@ import Reports
 import Statistics
 
 /// The main table for the terminal, with its legend.
+///
+/// A “measure” is one metric on one test set. Measures are normally the rows, and variants (models with their settings) the
+/// columns. Other layouts are tried if that is too wide. A variant “competes” unless it is only there for comparison, like the
+/// real clips or a control such as a static video.
 struct SummaryTable {
     private let main: MainTable
     /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
@@ -15,7 +19,7 @@ struct SummaryTable {
     private let measures: [MainTable.Measure]
     private let variants: [Variant]
     /// In a sweep, the measures of test sets that have a single model. They are listed as text, which takes far fewer lines.
-    private let listed: [MainTable.Measure]
+    private let measuresListedAsText: [MainTable.Measure]
 
     /// The ways to arrange the table. The first that fits the width of a line is used.
     private enum Layout {
@@ -34,32 +38,34 @@ struct SummaryTable {
         self.isDetailed = isDetailed
         self.main = main
         weights = WeightMarks(main.measures.map { main.report(of: $0).content })
-        let listed = main.measures.filter {
+        let measuresListedAsText = main.measures.filter {
             $0.testSet != nil && main.report(of: $0).content.variants.count(where: \.competes) == 1
         }
-        let tabled = main.measures.filter { !listed.contains($0) }
-        self.listed = listed
+        let tabled = main.measures.filter { !measuresListedAsText.contains($0) }
+        self.measuresListedAsText = measuresListedAsText
         measures = tabled
         variants = main.variants.filter { variant in
-            listed.isEmpty || tabled.contains { main.result($0, variant) != nil }
+            measuresListedAsText.isEmpty || tabled.contains { main.result($0, variant) != nil }
         }
     }
 
     /// The lines for `listed`, such as `ucf-101 (10 videos): FVD ↓ 27.39, FID ↓ 8.30`.
     private var listing: [String] {
-        listed.grouped(by: \.testSet).flatMap { alike -> [String] in
-            guard let variant = main.report(of: alike[0]).content.variants.first(where: \.competes) else {
+        measuresListedAsText.grouped(by: \.testSet).flatMap { measuresOfTestSet -> [String] in
+            guard
+                let variant = main.report(of: measuresOfTestSet[0]).content.variants.first(where: \.competes)
+            else {
                 return []
             }
-            let values = alike.map { measure in
+            let values = measuresOfTestSet.map { measure in
                 let cell = cell(measure, variant)
                 return "\(measure.metric.title)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
                     .replacing(" ", with: "\u{A0}")
             }
-            let counts = alike.compactMap { main.result($0, variant)?.videos }
+            let counts = measuresOfTestSet.compactMap { main.result($0, variant)?.videos }
             let model = main.variants.count(where: \.competes) > 1 ? "\(main.labels[variant.id]), " : ""
             let line =
-                "\(alike[0].testSet ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
+                "\(measuresOfTestSet[0].testSet ?? "") (\(model)\(CountText.text(counts.max() ?? 0, "video"))): "
                 + values.joined(separator: ", ")
             return line.wrapped(to: ConsoleTable.lineWidth - 2).enumerated().map {
                 ($0 == 0 ? "" : "  ") + $1
@@ -69,12 +75,13 @@ struct SummaryTable {
 
     var text: String {
         let lines =
-            listing + (measures.isEmpty && !listed.isEmpty ? omitted : tableLines) + events
+            listing + (measures.isEmpty && !measuresListedAsText.isEmpty ? omitted : tableLines) + events
             + caveats.joined(separator: " ").wrapped() + weights.legend.flatMap { $0.wrapped() }
         return lines.filter { !$0.isEmpty }.joined(separator: "\n").replacing("\u{A0}", with: " ")
     }
 
     private var caveats: [String] {
+        // The closure returns true for the caveats to leave out.
         main.caveats { caveat in
             switch caveat.kind {
             // Commands print these above the table.

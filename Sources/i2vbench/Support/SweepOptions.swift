@@ -73,8 +73,8 @@ struct SweepOptions: ParsableArguments {
         if numericRate == nil, let problem = rate.problem { throw ValidationError(problem) }
         try require(
             generator.map(ScoreOptions.list) != [], "--model is empty; see `i2vbench list models`.")
-        if let odd = tables.first(where: { Int($0) == nil }) {
-            throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(odd)”.")
+        if let malformed = tables.first(where: { Int($0) == nil }) {
+            throw ValidationError("--table: expected numbers such as 3 or 1,2, found “\(malformed)”.")
         }
     }
 

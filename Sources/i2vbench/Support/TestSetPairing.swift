@@ -3,6 +3,8 @@ import I2VBenchKit
 import Store
 
 /// Pairs the runs of two experiments by test set, for `compare`.
+///
+/// A test set that only one side has becomes a “gap”. A required gap keeps `--fail-if-worse` from passing.
 struct TestSetPairing {
     struct Pair {
         /// The name of the test set, or nil if each side has only one.
@@ -41,15 +43,15 @@ struct TestSetPairing {
             pairs = [Pair(run: new.runs[0], baseline: baseline.runs[0])]
             return
         }
-        var unnamed = new.runs.filter { run in !baseline.runs.contains { $0.name == run.name } }
+        var unpairedNewRuns = new.runs.filter { run in !baseline.runs.contains { $0.name == run.name } }
         for old in baseline.runs {
             let hash = try old.store.run(old.id).testSet.hash
             if let run = new.runs.first(where: { $0.name == old.name }) {
                 pairs.append(Pair(testSet: old.name, run: run, baseline: old))
-            } else if let index = try unnamed.firstIndex(where: {
+            } else if let index = try unpairedNewRuns.firstIndex(where: {
                 try $0.store.run($0.id).testSet.hash == hash
             }) {
-                pairs.append(Pair(testSet: old.name, run: unnamed.remove(at: index), baseline: old))
+                pairs.append(Pair(testSet: old.name, run: unpairedNewRuns.remove(at: index), baseline: old))
             } else if !new.isOneTestSetOfSweep, !new.missingTestSets.contains(old.name) {
                 gaps.append(
                     .init(
@@ -70,7 +72,7 @@ struct TestSetPairing {
         gaps += baseline.missingTestSets.map {
             .init(testSet: $0, reason: "it is not run yet in the baseline", isRequired: true)
         }
-        for run in unnamed {
+        for run in unpairedNewRuns {
             let isCurrent = run.status == .current
             let reason = isCurrent ? "the baseline has no results in it" : "it is \(run.status.label)"
             gaps.append(.init(testSet: run.name, reason: reason, isRequired: !isCurrent))
@@ -90,7 +92,8 @@ extension TestSetPairing {
             let before = try pair.baseline.report()
             let earlier = before.videoHashes
             let later = after.videoHashes
-            guard later.allSatisfy({ key, hash in earlier[key] ?? hash == hash }) else { return nil }
+            let hasChangedVideo = later.contains { key, hash in earlier[key] != nil && earlier[key] != hash }
+            guard !hasChangedVideo else { return nil }
 
             // A variant that was renamed still has the same files.
             let contents = Set(earlier.values)

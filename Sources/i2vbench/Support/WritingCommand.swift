@@ -14,15 +14,15 @@ protocol WritingCommand: SendableMetatype {
 extension WritingCommand {
     /// Rejects an output that would replace an input or another output.
     func checkOutputs() throws {
-        var taken = try inputs
+        var protectedPaths = try inputs
         for output in outputs {
-            if let other = taken.first(where: output.replaces) {
+            if let other = protectedPaths.first(where: output.replaces) {
                 throw UsageError(
                     description:
                         "\(output.option) \(output.path) would replace the file of \(other.option). Choose another name."
                 )
             }
-            taken.append(output)
+            protectedPaths.append(output)
         }
     }
 }
@@ -46,13 +46,15 @@ struct NamedPath {
         return folder.appendingPathComponent(url.lastPathComponent).path
     }
 
-    /// Any file in an input folder may be read, and a folder of frames is replaced as a whole.
+    /// Whether writing to this path could destroy the other one. If both exist, that is also so if one lies inside the other: any
+    /// file in an input folder may be read, and a folder of frames is replaced as a whole.
     fileprivate func replaces(_ other: NamedPath) -> Bool {
         let destination = location
-        let theirs = other.location
-        guard PathKind(at: destination) != nil, PathKind(at: theirs) != nil else {
-            return destination == theirs
+        let otherLocation = other.location
+        guard PathKind(at: destination) != nil, PathKind(at: otherLocation) != nil else {
+            return destination == otherLocation
         }
-        return (destination + "/").hasPrefix(theirs + "/") || theirs.hasPrefix(destination + "/")
+        return (destination + "/").hasPrefix(otherLocation + "/")
+            || otherLocation.hasPrefix(destination + "/")
     }
 }

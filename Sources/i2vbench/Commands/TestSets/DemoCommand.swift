@@ -69,9 +69,9 @@ extension DemoCommand {
             try require(
                 seed >= 0 && count <= split.seeds.count && seed <= split.seeds.count - count,
                 "--seed plus --count must be at most \(split.seeds.count), found --seed \(seed).")
-            if let stranger = categories.first(where: { !DemoClip.categories.contains($0) }) {
+            if let unknownCategory = categories.first(where: { !DemoClip.categories.contains($0) }) {
                 throw ValidationError(
-                    "unknown category “\(stranger)”; expected one of "
+                    "unknown category “\(unknownCategory)”; expected one of "
                         + "\(DemoClip.categories.joined(separator: ", "))."
                 )
             }

@@ -136,6 +136,7 @@ extension DemoCommand {
             return Set(values).sorted()
         }
 
+        /// Returns the expectations to check for `--metrics`. A claim is one such as “FVD rises with noise”.
         private func chosenClaims() throws -> [ValidationClaim] {
             let known = Set(ValidationClaim.all.map(\.metric))
             func claimed(_ name: String) -> [String] {

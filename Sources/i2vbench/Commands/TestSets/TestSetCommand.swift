@@ -168,7 +168,7 @@ extension DatasetCheck.Report {
 
 extension TestSetCommand.Prepare: WritingCommand {
     var inputs: [NamedPath] {
-        // An earlier list may lie among the dataset's files.
+        // If the output is a sample list from an earlier command, it may be replaced even if it lies in the dataset's folder.
         let isList = (try? FrozenSamples(file: output)) != nil && PathKind(at: dataset.data) == .folder
         return NamedPath.all(["--data": isList ? nil : dataset.data, "--annotations": dataset.annotations])
     }

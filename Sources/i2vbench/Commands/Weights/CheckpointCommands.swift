@@ -136,11 +136,11 @@ struct ConvertCommand: AsyncParsableCommand, ExampleCommand {
                 advice: "List its contents with `i2vbench inspect FILE`.")
         }
         try checkpoint.convert(to: output)
-        let left = checkpoint.tensors.count - checkpoint.weights.count
+        let skippedCount = checkpoint.tensors.count - checkpoint.weights.count
         printToStandardError(
             "\(CountText.text(checkpoint.weights.count, "tensor")) written to \(output)"
-                + (left == 0
-                    ? "" : "; skipped \(left) outside \(checkpoint.wrapper.joined(separator: ", "))"))
+                + (skippedCount == 0
+                    ? "" : "; skipped \(skippedCount) outside \(checkpoint.wrapper.joined(separator: ", "))"))
     }
 }
 

@@ -53,7 +53,9 @@ struct WeightsListCommand: ExampleCommand {
 
 extension Listed {
     fileprivate init(_ file: OfficialFile) {
-        let (mirrors, editions) = (file.mirrors.map(\.url), file.editions.map(\.origin.url))
+        let mirrors = file.mirrors.map(\.url)
+        // An edition is another published file with the same weights.
+        let editions = file.editions.map(\.origin.url)
         json = [
             "name": file.id, "collection": ExplicitNull(value: file.collection), "networks": file.networks,
             "source": file.url, "member": ExplicitNull(value: file.member),

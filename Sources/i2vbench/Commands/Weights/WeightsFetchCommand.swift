@@ -41,12 +41,15 @@ struct WeightsFetchCommand: ExampleCommand {
     func run() throws {
         let wanted =
             try WeightNames.files(names, orElse: []) + (metrics.map(OfficialFile.files(forMetrics:)) ?? [])
-        let (files, locator) = (wanted.uniqued(), WeightLocator.standard)
+        let files = wanted.uniqued()
+        let locator = WeightLocator.standard
         var settings = try DownloadSettings(
             environment: ProcessInfo.processInfo.environment, hub: locator.hub)
         settings.mirrors =
             try mirror.map { try DownloadSettings.folderAddress($0, name: "--mirror") } + settings.mirrors
-        let (interruption, console, servers) = (Interruption(), ConsoleObserver(messages), ServerWatch())
+        let interruption = Interruption()
+        let console = ConsoleObserver(messages)
+        let servers = ServerWatch()
         let watch = SignalWatch(interruption) {}
         defer { withExtendedLifetime(watch) {} }
         func fetcher(_ report: @escaping (DownloadEvent) -> Void) -> WeightFetcher {
@@ -60,7 +63,8 @@ struct WeightsFetchCommand: ExampleCommand {
                 console.note("waiting for a response from \($0.joined(separator: ", "))")
             }
         }
-        var (rows, failures) = ([JSONObject](), [DownloadError]())
+        var rows: [JSONObject] = []
+        var failures: [DownloadError] = []
         for file in files {
             do {
                 var fetcher = fetcher { console.download(file, $0) }
@@ -75,7 +79,7 @@ struct WeightsFetchCommand: ExampleCommand {
                 messages.noteDisplaced([fetched.displacedFile])
                 if !messages.json { print(fetched.path) }
             } catch let error as DownloadError {
-                // Another file fares no better on a full disk.
+                // A full or unwritable disk would fail the remaining files too, so stop here.
                 if error.exitCode == ExitStatus.failure.rawValue { throw error }
                 failures.append(error)
                 rows.append(["name": file.id, "outcome": "failed", "reason": error.description])
@@ -211,9 +215,9 @@ struct WeightsAddCommand: ExampleCommand {
         }
         messages.noteDisplaced(found.map(\.displacedFile))
         try messages.show(["file", "contents", "outcome", "name"], found.map { Listed($0) })
-        let taken = found.count { $0.path != nil }
-        if taken < found.count + failures {
-            throw taken == 0 ? ExitStatus.badData.exit : ExitStatus.partial.exit
+        let addedCount = found.count { $0.path != nil }
+        if addedCount < found.count + failures {
+            throw addedCount == 0 ? ExitStatus.badData.exit : ExitStatus.partial.exit
         }
     }
 }

@@ -4,191 +4,26 @@ import Foundation
 import I2VBenchKit
 import Synchronization
 
-/// Shows the progress and remaining time of a long job on standard error. A terminal gets a bar that is redrawn, a log gets an
-/// occasional line, and `--quiet` gets nothing.
-final class ProgressReporter: @unchecked Sendable {
-    private enum Style { case bar, lines, silent }
-
-    private let title: String
-    private var total: Int
-    private let doneAtStart: Int
-    private let style: Style
-    private let started = ContinuousClock.now
-    private let lock = NSLock()
-    private var lastShown: ContinuousClock.Instant?
-    private var lastDone: Int?
-    private var barIsOnScreen = false
-    private var scoring = ScoringTime(secondsLeft: 0)
-
-    /// - Parameter doneAtStart: units finished by an earlier run; they count as done, not into the speed.
-    init(_ title: String, total: Int, doneAtStart: Int, isQuiet: Bool) {
-        (self.title, self.total, self.doneAtStart) = (title, total, doneAtStart)
-        style = isQuiet ? .silent : Self.redraws && !MessageRecord.isWanted ? .bar : .lines
-    }
-
-    /// Clears the bar, so that an error's text starts on a line of its own.
-    deinit { stop() }
-
-    private static let environment = ProcessInfo.processInfo.environment
-    /// Whether standard error is a terminal that can draw a line again.
-    private static let redraws = isatty(STDERR_FILENO) == 1 && environment["TERM"] != "dumb"
-
-    /// Reports that `done` of all units are finished. May be called from any thread and as often as wanted.
-    ///
-    /// - Parameters:
-    ///   - begun: the work on unfinished units, as a number of whole ones. It counts for the bar and the time left.
-    ///   - total: number of all units where it was not known before.
-    func update(done: Int, begun: Double = 0, of total: Int? = nil, note: String = "") {
-        lock.withLock {
-            self.total = total ?? self.total
-            guard style != .silent, isDue(done: done) else { return }
-            (lastShown, lastDone) = (.now, done)
-            let work = min(Double(done) + begun, Double(self.total))
-            let left = done < self.total ? remainingSeconds(after: work) : nil
-            let text =
-                "\(title) \(done)/\(self.total)" + (note.isEmpty ? "" : " " + note)
-                + (left.map { ", \(Self.duration($0)) left" } ?? "")
-            if style == .bar {
-                // Only one line is erased, so the terminal must cut a longer text instead of wrapping it.
-                let noWrap = "\u{1B}[?7l"
-                let wrap = "\u{1B}[?7h"
-                write("\r\u{1B}[2K" + noWrap + bar(after: work) + " " + text + wrap)
-                barIsOnScreen = true
-            } else {
-                let record: JSONObject = [
-                    "kind": "progress", "text": text, "done": done, "total": self.total,
-                ]
-                write((MessageRecord.line(record) ?? text) + "\n")
-            }
-        }
-    }
-
-    /// Includes the scoring of the counted videos in the time left.
-    func include(_ time: ScoringTime) {
-        lock.withLock { scoring = time }
-    }
-
-    /// Prints a line of its own, above the bar where there is one.
-    func log(_ line: String) {
-        lock.withLock {
-            guard style != .silent else { return }
-            clearBar()
-            write(line.withoutControlCharacters.fitted(to: STDERR_FILENO) + "\n")
-        }
-    }
-
-    func finish(_ summary: String) {
-        lock.withLock {
-            guard style != .silent else { return }
-            clearBar()
-            write("\(title): \(summary) in \(Self.duration(elapsedSeconds))\n")
-        }
-    }
-
-    func stop() {
-        lock.withLock { clearBar() }
-    }
-
-    /// Formats a duration, such as `1 min 15 s` for 75 seconds. Below ten seconds it has one decimal.
-    static func duration(_ seconds: Double) -> String {
-        if seconds < 10 { return String(format: "%.1f s", seconds) }
-        let whole = Int(seconds.rounded())
-        if whole < 60 { return "\(whole) s" }
-        if whole < 3600 { return "\(whole / 60) min \(whole % 60) s" }
-        if whole < 172_800 { return "\(whole / 3600) h \(whole % 3600 / 60) min" }
-        return "\(whole / 86_400) days \(whole % 86_400 / 3600) h"
-    }
-
-    private var elapsedSeconds: Double { (ContinuousClock.now - started) / .seconds(1) }
-
-    private func remainingSeconds(after work: Double) -> Double? {
-        let ownWork = work - Double(doneAtStart)
-        guard ownWork > 0 else { return nil }
-        return scoring.totalSecondsLeft(
-            elapsed: elapsedSeconds, generated: ownWork, remaining: Double(total) - work)
-    }
-
-    /// Seconds between two lines, for programs that show the progress themselves, such as the Python package.
-    private static let lineSeconds = environment["I2VBENCH_PROGRESS_SECONDS"].flatMap(Double.init)
-
-    /// The titles and times of the lines that all reporters of the process have written to a log.
-    private struct Log {
-        var titles: Set<String> = []
-        var first = ContinuousClock.now
-        var last = ContinuousClock.now
-    }
-
-    private static let log = Mutex(Log())
-
-    /// A bar redraws at most ten times a second. Programs get the first and the last state, and lines in between.
-    private func isDue(done: Int) -> Bool {
-        guard style == .bar || MessageRecord.isWanted || Self.lineSeconds != nil else { return isLineDue }
-        guard let lastShown, done < total else { return done != lastDone }
-        return ContinuousClock.now - lastShown
-            >= (style == .bar ? .milliseconds(100) : .seconds(Self.lineSeconds ?? 10))
-    }
-
-    /// A log gets a line when a kind of work first begins. Further lines come every half minute, and in a long run up to ten
-    /// minutes apart.
-    private var isLineDue: Bool {
-        Self.log.withLock { log in
-            let now = ContinuousClock.now
-            let pause = min(.seconds(600), max(.seconds(30), (now - log.first) / 5))
-            guard log.titles.insert(title).inserted || now - log.last >= pause else { return false }
-            log.last = now
-            return true
-        }
-    }
-
-    private func bar(after work: Double) -> String {
-        let cells = 24
-        let filled = total > 0 ? Int(work * Double(cells)) / total : cells
-        let full = String(repeating: "█", count: filled)
-        let empty = String(repeating: "░", count: cells - filled)
-        let isPlain = Self.environment["NO_COLOR"]?.isEmpty == false
-        return isPlain ? full + empty : "\u{1B}[36m\(full)\u{1B}[2m\(empty)\u{1B}[0m"
-    }
-
-    private func clearBar() {
-        guard barIsOnScreen else { return }
-        write("\r\u{1B}[2K")
-        barIsOnScreen = false
-    }
-
-    private func write(_ text: String) {
-        FileHandle.standardError.write(Data(text.utf8))
-    }
-}
-
-extension PlanningProgress {
-    convenience init(_ messages: OutputOptions) {
-        let current = Mutex<ProgressReporter?>(nil)
-        self.init { step in
-            current.withLock { reporter in
-                reporter = step.map {
-                    reporter ?? messages.progress($0.title, total: $0.total, doneAtStart: $0.done)
-                }
-                if let step { reporter?.update(done: step.done) }
-            }
-        }
-    }
-}
-
 /// Shows the progress and messages of a run on standard error.
+///
+/// A run reports its stages (download, generate, score, …) with `begin`, `advance` and `end`, and each stage normally gets its
+/// own progress bar. A long sweep alternates between generating and scoring in rounds. It keeps one bar of generated videos
+/// through all rounds, and shows the scoring as a remark on that bar. Printed notes are remembered by topic, so that the results
+/// need not repeat them.
 final class ConsoleObserver: NoteObserver {
     private struct State {
         var reporter: ProgressReporter?
         var done = 0
         var stage: RunStage?
-        /// The counter of generated videos. It outlasts its stage until all videos are generated.
+        /// The progress of generating. It is kept after its stage has ended, for the next round.
         var generation: Generation?
-        /// The number of videos to score, while the counter of `generation` stands in for theirs.
-        var scoredBetweenRounds: Int?
+        /// The number of videos to score between two rounds of generating. It is nil at other times.
+        var videosToScoreBetweenRounds: Int?
         /// The videos in progress, or nil unless a built-in model is generating.
         var currentVideos: CurrentVideos?
 
         func show(note: String = "") {
-            if let total = scoredBetweenRounds, let generation {
+            if let total = videosToScoreBetweenRounds, let generation {
                 reporter?.update(
                     done: generation.done,
                     note: "(\(stage == .score ? "scoring" : "reading reference") video \(done)/\(total))")
@@ -198,7 +33,7 @@ final class ConsoleObserver: NoteObserver {
         }
     }
 
-    /// Generating and scoring take turns. One counter runs through all rounds, so that its estimate covers both.
+    /// The bar that counts generated videos through all rounds. Its estimate of the time left includes the scoring.
     private struct Generation {
         var reporter: ProgressReporter
         var total: Int
@@ -211,7 +46,7 @@ final class ConsoleObserver: NoteObserver {
     }
 
     private let messages: OutputOptions
-    /// The title of the counter during generation, which counts videos or the steps of a single one.
+    /// The title of the bar during generation, which counts videos or the steps of a single one.
     private let label: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
@@ -292,7 +127,7 @@ final class ConsoleObserver: NoteObserver {
             if let earlier, earlier.done < earlier.total {
                 let isNextRound = stage == .generate && total == earlier.total && done >= earlier.done
                 if isNextRound || stage == .score || stage == .reference { state.generation = earlier }
-                if stage == .score || stage == .reference { state.scoredBetweenRounds = total }
+                if stage == .score || stage == .reference { state.videosToScoreBetweenRounds = total }
             }
             let reporter =
                 state.generation?.reporter ?? messages.progress(title(stage), total: total, doneAtStart: done)
@@ -388,10 +223,10 @@ extension ConsoleObserver {
 
         let videos = progress.videos == 1 ? "the current video" : "the current \(progress.videos) videos"
         let sinceReport = (ContinuousClock.now - current.reportedAt) / .seconds(1)
-        guard let left = progress.secondsLeft(estimatePerVideo: secondsPerVideo.withLock(\.self)),
-            left > sinceReport
+        guard let remainingSeconds = progress.secondsLeft(estimatePerVideo: secondsPerVideo.withLock(\.self)),
+            remainingSeconds > sinceReport
         else { return videos }
-        return "\(videos), in about \(ProgressReporter.duration(left - sinceReport))"
+        return "\(videos), in about \(ProgressReporter.duration(remainingSeconds - sinceReport))"
     }
 
     func download(_ file: OfficialFile, _ event: DownloadEvent) {
@@ -416,7 +251,7 @@ extension ConsoleObserver {
         case .checking: detail("\(file.id): checking")
         case .failed(let attempt):
             let text = "\(file.id): \(attempt.source): \(attempt.reason)"
-            // What follows says that there is no connection.
+            // A later message says that there is no connection, so this one is only a detail.
             if attempt.isUnreachable { detail(text) } else { note(text) }
         case .finished(let wasPresent): note("\(file.id): \(wasPresent ? "already present" : "complete")")
         }
