@@ -6,21 +6,25 @@ import Store
 import Synchronization
 
 /// The web pages of `i2vbench view`, which show the runs of one or more databases while they are in progress. It only reads.
+///
+/// There is a list of all runs, a page for each run with its progress and newest videos, the full report, a page for a sweep, and
+/// a comparison of two runs. Browsers poll these pages. They are cached, so that building them takes little CPU time from the run
+/// that is being watched.
 public final class LiveView: Sendable {
     /// A cached page, with the time that it took to build and the time at which it expires.
-    private struct Kept {
+    private struct CachedPage {
         var html: String
         var cost: Duration
-        var until: ContinuousClock.Instant
+        var expiry: ContinuousClock.Instant
     }
 
     private let folder: String
     /// The paths of the databases, in the order in which they were found. Links contain their indices, so the order must not
     /// change.
-    private let known = Mutex<[String]>([])
+    private let databasePaths = Mutex<[String]>([])
     /// A random prefix of every path. Even on 127.0.0.1, the other users of a machine can reach the server.
     private let secret = StudyMaker.secret()
-    private let pages = Mutex<[String: Kept]>([:])
+    private let pages = Mutex<[String: CachedPage]>([:])
     /// The combined results of unmerged shards, by the path of the database that they will be merged into.
     private let overviews = Mutex<[String: Results]>([:])
 
@@ -32,7 +36,7 @@ public final class LiveView: Sendable {
     }
 
     /// The largest fraction of one CPU core that is spent on building pages.
-    private static let share = 0.02
+    private static let maxCPUFraction = 0.02
     private static let playable = [
         "mp4": "video/mp4", "m4v": "video/mp4", "webm": "video/webm", "gif": "image/gif",
         "webp": "image/webp", "png": "image/png", "apng": "image/apng",
@@ -55,13 +59,14 @@ public final class LiveView: Sendable {
     }
 
     private var stores: [String] {
-        known.withLock { known in
-            known += foundStores.filter { !known.contains($0) }
-            return known
+        databasePaths.withLock { databasePaths in
+            databasePaths += foundStores.filter { !databasePaths.contains($0) }
+            return databasePaths
         }
     }
 
-    /// A sweep that runs in shards counts before its store exists.
+    /// The databases in the folder and its subfolders. A sweep that runs in shards is listed even before its merged database
+    /// exists.
     private var foundStores: [String] {
         func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
         guard !folder.hasSuffix(".sqlite") else { return [folder].filter(exists) }
@@ -105,14 +110,16 @@ public final class LiveView: Sendable {
         let key = ([page] + ["run", "first", "second"].map { request.query[$0] ?? "" }).joined(separator: " ")
         return try pages.withLock { pages in
             let clock = ContinuousClock()
-            if let kept = pages[key], kept.until > clock.now { return .html(kept.html) }
+            if let cached = pages[key], cached.expiry > clock.now { return .html(cached.html) }
             let begin = clock.now
             guard let html = try html(page, request.query) else { return .notFound }
             let cost = clock.now - begin
-            // All cached pages share that budget, so a page stays cached in proportion to their total cost.
-            pages = pages.filter { $0.key != key && $0.value.until > begin }
-            let all = pages.values.reduce(cost) { $0 + $1.cost }
-            pages[key] = Kept(html: html, cost: cost, until: clock.now + all / Self.share)
+            // Keep the page long enough to stay within `maxCPUFraction`. If all cached pages together took 0.1 s to build, it is
+            // kept for 5 s.
+            pages = pages.filter { $0.key != key && $0.value.expiry > begin }
+            let totalCost = pages.values.reduce(cost) { $0 + $1.cost }
+            pages[key] = CachedPage(
+                html: html, cost: cost, expiry: clock.now + totalCost / Self.maxCPUFraction)
             return .html(html)
         }
     }
@@ -235,10 +242,10 @@ extension LiveView {
         let status = try Self.status(shown)
         let stages = status.stages.map { stage in
             let end = stage.failed > 0 ? "" : "done"
-            let left =
+            let timeLeft =
                 stage.secondsLeft.map { $0 > 0 ? "about \(AgeText.text(seconds: $0)) left" : end } ?? ""
             let bar = Self.bar(stage.done - stage.failed, stage.total, failed: stage.failed)
-            return "<tr><td>\(stage.name)</td><td>\(bar)</td><td>\(left)</td></tr>"
+            return "<tr><td>\(stage.name)</td><td>\(bar)</td><td>\(timeLeft)</td></tr>"
         }
         let videos = status.newest.map { video in
             let address = Self.address(shown, video.id, video.path)
@@ -338,10 +345,10 @@ extension LiveView {
         guard titles.contains(where: { $0.count > 1 }), Set(titles[0]).isDisjoint(with: titles[1]) else {
             return []
         }
-        let all = titles[0].flatMap { one in
+        let allPairs = titles[0].flatMap { one in
             titles[1].map { RunComparison.Pair(variantID: one, baseline: $0) }
         }
-        return Array(all.prefix(mostPairs))
+        return Array(allPairs.prefix(mostPairs))
     }
 
     private static let mostPairs = 12
@@ -354,7 +361,8 @@ extension LiveView {
         HTMLRenderer.page(title: title, body: body, scripts: "<script src=\"live.js\"></script>\n")
     }
 
-    /// Backups do not tell whether their shards are still at work.
+    /// Returns the state to show. A shard's backup says “interrupted” even while the shard is still working, so that is shown as
+    /// “not merged”.
     private static func state(of run: RunRecord, isUnmerged: Bool) -> String {
         isUnmerged && run.state == .interrupted ? "not merged" : run.state.rawValue
     }

@@ -5,7 +5,11 @@ import Harness
 import Store
 import Studies
 
-/// Shows a study to its raters, as a server or as files for any static host.
+/// Shows a human evaluation (a study) to its raters.
+///
+/// Each rater has a secret token, which is part of their link. `run` serves the pages and stores each answer as it arrives.
+/// Alternatively, `export` writes the pages for a static web host. Raters then save their answers as a file, and `take` imports
+/// it.
 package struct StudyServer: Sendable {
     private let store: StudyStore
     private let study: BlindStudy

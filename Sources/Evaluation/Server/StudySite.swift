@@ -4,9 +4,11 @@ import Harness
 import Hashing
 
 /// The folder that a study is exported to. It replaces and removes only the files of an earlier export.
+///
+/// It recognises them by fingerprints: hashes of a file's path and contents, which each export lists in `.i2vbench-study`.
 struct StudySite {
     private let folder: URL
-    /// Lists a hash of each written file's path and contents. Paths themselves would publish the raters' secret links.
+    /// The list of fingerprints. It cannot list the paths themselves, because they contain the raters' secret tokens.
     private var record: URL { folder.appendingPathComponent(".i2vbench-study") }
 
     private static let subfolders = ["raters", "media"]
@@ -18,17 +20,19 @@ struct StudySite {
     ///   - videos: are copied into `media`.
     /// - Throws: `RunnerError.option` if a file of the user's is in the way, `CocoaError`.
     func replace(with texts: [String: String], videos: [URL]) throws {
-        let recorded = Set(
+        let oldFingerprints = Set(
             ((try? String(contentsOf: record, encoding: .utf8)) ?? "").split(separator: "\n").map(String.init)
         )
         var contents = texts.mapValues { Data($0.utf8) }
         for video in videos {
             contents["media/" + video.lastPathComponent] = try Data(contentsOf: video, options: .alwaysMapped)
         }
-        let marks = Set(contents.map(Self.mark))
-        let known = recorded.union(marks)
+        let newFingerprints = Set(contents.map(Self.fingerprint))
+        let ownFingerprints = oldFingerprints.union(newFingerprints)
         for path in contents.keys.sorted() {
-            guard let found = mark(ofFileAt: path), !known.contains(found) else { continue }
+            guard let existing = fingerprint(ofFileAt: path), !ownFingerprints.contains(existing) else {
+                continue
+            }
             throw RunnerError.option(
                 "--out", expected: "a folder without another \(path)", found: folder.path,
                 advice: "Choose a new folder, such as a subfolder of this one.")
@@ -38,31 +42,31 @@ struct StudySite {
             try FileManager.default.createDirectory(at: file(name), withIntermediateDirectories: true)
         }
         // The record comes first, so that the files of an interrupted export are known.
-        try save(known)
+        try save(ownFingerprints)
         for (path, bytes) in contents { try bytes.write(to: file(path), options: .atomic) }
         for name in Self.subfolders {
             let paths = try FileManager.default.contentsOfDirectory(atPath: file(name).path).map {
                 "\(name)/\($0)"
             }
             for path in paths
-            where contents[path] == nil && mark(ofFileAt: path).map(recorded.contains) == true {
+            where contents[path] == nil && fingerprint(ofFileAt: path).map(oldFingerprints.contains) == true {
                 try FileManager.default.removeItem(at: file(path))
             }
         }
-        try save(marks)
+        try save(newFingerprints)
     }
 
     private func file(_ path: String) -> URL { folder.appendingPathComponent(path) }
 
-    private func save(_ marks: Set<String>) throws {
-        try Data(marks.sorted().joined(separator: "\n").utf8).write(to: record, options: .atomic)
+    private func save(_ fingerprints: Set<String>) throws {
+        try Data(fingerprints.sorted().joined(separator: "\n").utf8).write(to: record, options: .atomic)
     }
 
-    private func mark(ofFileAt path: String) -> String? {
-        (try? Data(contentsOf: file(path), options: .alwaysMapped)).map { Self.mark(path, $0) }
+    private func fingerprint(ofFileAt path: String) -> String? {
+        (try? Data(contentsOf: file(path), options: .alwaysMapped)).map { Self.fingerprint(path, $0) }
     }
 
-    private static func mark(_ path: String, _ contents: Data) -> String {
+    private static func fingerprint(_ path: String, _ contents: Data) -> String {
         let hash = SHA256()
         Data((path + "\n").utf8).withUnsafeBytes(hash.update)
         contents.withUnsafeBytes(hash.update)

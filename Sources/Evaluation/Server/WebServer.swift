@@ -55,28 +55,31 @@ public struct WebServer: Sendable {
         let isLocal = isLocal
         let handler = ClosureHTTPHandler { await Self.respond(to: $0, isLocal: isLocal, answer) }
         let name = address == "0.0.0.0" ? ProcessInfo.processInfo.hostName : address
-        let known = Mutex<UInt16?>(nil)
-        var wanted = port
+        // Until the server has listened once, a busy port may be replaced by the next. After that, it keeps its port.
+        let boundPort = Mutex<UInt16?>(nil)
+        var candidatePort = port
         while true {
-            let port = known.withLock(\.self) ?? wanted
+            let port = boundPort.withLock(\.self) ?? candidatePort
             guard let socket = try? sockaddr_in.inet(ip4: address, port: port) else {
                 throw ServerError.address(address)
             }
             do {
                 return try await serve(handler, at: socket) { port in
-                    let isFirst = known.withLock { known in
-                        defer { known = port }
-                        return known == nil
+                    let isFirst = boundPort.withLock { boundPort in
+                        defer { boundPort = port }
+                        return boundPort == nil
                     }
                     if isFirst { started("http://\(name):\(port)") }
                 }
             } catch let error as SocketError {
-                guard known.withLock({ $0 != nil }) else {
+                guard boundPort.withLock({ $0 != nil }) else {
                     guard case .failed(_, let number, _) = error else {
                         throw ServerError.port(port, found: "\(error)")
                     }
-                    if number == EADDRINUSE, triesNextPorts, wanted - self.port < 20, wanted < .max {
-                        wanted += 1
+                    if number == EADDRINUSE, triesNextPorts, candidatePort - self.port < 20,
+                        candidatePort < .max
+                    {
+                        candidatePort += 1
                         continue
                     }
                     throw ServerError.port(port, found: String(cString: strerror(number)))
@@ -109,7 +112,7 @@ public struct WebServer: Sendable {
         to request: HTTPRequest, isLocal: Bool, _ answer: @Sendable (WebRequest) throws -> WebResponse
     ) async -> HTTPResponse {
         // This prevents DNS rebinding, by which a page of another site could reach this machine under that site's name.
-        if isLocal, !isOwn(host: request.headers[.host]) {
+        if isLocal, !isLocalName(host: request.headers[.host]) {
             return plain(403, "This server answers on localhost only.")
         }
         var body: Data?
@@ -135,7 +138,7 @@ public struct WebServer: Sendable {
                 let handler = FileHTTPHandler(path: file, contentType: type)
                 var request = request
                 // An invalid `Range` header is ignored, so the whole file is sent.
-                if !isPart(request.headers[.range]) { request.headers[.range] = nil }
+                if !isValidRange(request.headers[.range]) { request.headers[.range] = nil }
                 return protected(try await handler.handleRequest(request))
             case .refused(let code, let reason): return plain(code, reason)
             }
@@ -145,7 +148,7 @@ public struct WebServer: Sendable {
     }
 
     /// Whether a header asks for a part of a file, as in `bytes=100-` or `bytes=0-99`.
-    private static func isPart(_ range: String?) -> Bool {
+    private static func isValidRange(_ range: String?) -> Bool {
         guard let text = range, text.hasPrefix("bytes=") else { return false }
         let ends = text.dropFirst(6).split(separator: "-", omittingEmptySubsequences: false)
         guard ends.count == 2, ends.allSatisfy({ $0.utf8.count <= 15 }), let start = Int(ends[0]), start >= 0
@@ -163,7 +166,9 @@ public struct WebServer: Sendable {
         return body
     }
 
-    private static func isOwn(host: String?) -> Bool {
+    /// Whether the `Host` header is `localhost` or an IP address. Cutting an IPv6 address such as `[::1]` at its first colon
+    /// leaves `[`.
+    private static func isLocalName(host: String?) -> Bool {
         guard let name = host?.split(separator: ":").first.map(String.init) else { return false }
         return name == "localhost" || name == "[" || name.allSatisfy { $0.isNumber || $0 == "." }
     }
