@@ -20,7 +20,9 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey { case store, run, home }
 
         package init(store: String, run: Int64, home: String) {
-            (self.store, self.run, self.home) = (store, run, home)
+            self.store = store
+            self.run = run
+            self.home = home
         }
     }
 
@@ -39,8 +41,11 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         package init(
             file: String, sample: String, category: String, variantID: String? = nil, seed: UInt64? = nil
         ) {
-            (self.file, self.sample, self.category) = (file, sample, category)
-            (self.variantID, self.seed) = (variantID, seed)
+            self.file = file
+            self.sample = sample
+            self.category = category
+            self.variantID = variantID
+            self.seed = seed
         }
     }
 
@@ -56,7 +61,9 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey { case clips, check, repeats }
 
         package init(clips: [Int], check: Int? = nil, repeats: Int? = nil) {
-            (self.clips, self.check, self.repeats) = (clips, check, repeats)
+            self.clips = clips
+            self.check = check
+            self.repeats = repeats
         }
     }
 
@@ -77,8 +84,12 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         form: Form, words: StudyWords, sources: [Source], variantIDs: [String], clips: [Clip],
         raters: [[Task]]
     ) {
-        (self.form, self.words, self.sources) = (form, words, sources)
-        (self.variantIDs, self.clips, self.raters) = (variantIDs, clips, raters)
+        self.form = form
+        self.words = words
+        self.sources = sources
+        self.variantIDs = variantIDs
+        self.clips = clips
+        self.raters = raters
     }
 
     /// Whether an answer fits its page, so that nothing else is ever stored.
@@ -90,10 +101,14 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         return answer.choices.values.allSatisfy { choice in
             switch form {
             case .best, .pairs:
-                (form == .best ? 1...shown : 0...1).contains(choice.count)
-                    && Set(choice).count == choice.count
+                // The choice lists positions on the page: at least one best video, or the better of two, or none for a tie.
+                let allowedCounts = form == .best ? 1...shown : 0...1
+                let hasNoRepeats = Set(choice).count == choice.count
+                return allowedCounts.contains(choice.count) && hasNoRepeats
                     && choice.allSatisfy { (0..<shown).contains($0) }
-            case .scale: choice.count == shown && choice.allSatisfy { (1...5).contains($0) }
+            case .scale:
+                // The choice has a rating for each video.
+                return choice.count == shown && choice.allSatisfy { (1...5).contains($0) }
             }
         }
     }
@@ -111,7 +126,9 @@ package struct StudyWords: Sendable, Codable, Equatable {
         private enum CodingKeys: String, CodingKey { case id, text, explanation }
 
         package init(id: String, text: String, explanation: String?) {
-            (self.id, self.text, self.explanation) = (id, text, explanation)
+            self.id = id
+            self.text = text
+            self.explanation = explanation
         }
     }
 
@@ -122,6 +139,7 @@ package struct StudyWords: Sendable, Codable, Equatable {
     private enum CodingKeys: String, CodingKey { case questions, texts }
 
     package init(questions: [Question], texts: [String: String]) {
-        (self.questions, self.texts) = (questions, texts)
+        self.questions = questions
+        self.texts = texts
     }
 }

@@ -5,6 +5,14 @@ import Store
 
 /// Analyses the answers of a human evaluation: it excludes inattentive raters, scores each model, and correlates the ratings
 /// with the metrics.
+///
+/// A study has one of three forms, which decides a model's score:
+///
+/// - `best`: raters pick the best videos of a page. The score is the fraction of pages on which the model was picked.
+/// - `scale`: raters give each video 1 to 5. The score is the mean rating.
+/// - `pairs`: raters pick the better of two. The score is the model's Bradley–Terry strength.
+///
+/// Confidence intervals come from resampling both the raters and the samples (a pigeonhole bootstrap).
 package struct StudyResults {
     package typealias People = ReportContent.People
 
@@ -23,7 +31,7 @@ package struct StudyResults {
         var variantIndex: Int
         /// `best`: whether it was chosen; `scale`: the rating; `pairs`: 1 for the first, 0 for the other, ½ for neither.
         var value: Double
-        /// The other model of a pair.
+        /// The index of the other model of a pair, or -1 in the other forms.
         var other = -1
     }
 
@@ -71,7 +79,8 @@ package struct StudyResults {
             failed: Int, answered: Int
         )
     {
-        var (failed, answered) = (0, 0)
+        var failed = 0
+        var answered = 0
         for (task, answer) in zip(tasks, answers) {
             guard let answer else { continue }
             if let good = task.check, let index = task.clips.firstIndex(of: good) {
@@ -92,19 +101,22 @@ package struct StudyResults {
 
     /// Whether two answers about the same videos contradict each other in every question.
     private static func contradict(
-        _ form: BlindStudy.Form, _ one: (BlindStudy.Task, StudyAnswer),
-        _ other: (BlindStudy.Task, StudyAnswer)
+        _ form: BlindStudy.Form, _ earlier: (task: BlindStudy.Task, answer: StudyAnswer),
+        _ later: (task: BlindStudy.Task, answer: StudyAnswer)
     ) -> Bool {
-        one.1.choices.allSatisfy { question, first in
-            let second = other.1.choices[question] ?? []
+        earlier.answer.choices.allSatisfy { question, earlierChoice in
+            let laterChoice = later.answer.choices[question] ?? []
             if form == .scale {
-                let ratings = Dictionary(uniqueKeysWithValues: zip(other.0.clips, second))
-                let distance = zip(one.0.clips, first).reduce(0) { $0 + abs($1.1 - (ratings[$1.0] ?? 0)) }
-                return Double(distance) > 1.5 * Double(first.count)
+                // Ratings contradict each other if they differ by more than 1.5 points on average.
+                let laterRatings = Dictionary(uniqueKeysWithValues: zip(later.task.clips, laterChoice))
+                let differences = zip(earlier.task.clips, earlierChoice).map { clip, rating in
+                    abs(rating - (laterRatings[clip] ?? 0))
+                }
+                return Double(differences.reduce(0, +)) > 1.5 * Double(earlierChoice.count)
             }
-            let chosen = Set(first.map { one.0.clips[$0] })
-            let again = Set(second.map { other.0.clips[$0] })
-            return !chosen.isEmpty && !again.isEmpty && chosen.isDisjoint(with: again)
+            let earlierClips = Set(earlierChoice.map { earlier.task.clips[$0] })
+            let laterClips = Set(laterChoice.map { later.task.clips[$0] })
+            return !earlierClips.isEmpty && !laterClips.isEmpty && earlierClips.isDisjoint(with: laterClips)
         }
     }
 
@@ -143,7 +155,8 @@ package struct StudyResults {
             guard let variantIndex = study.variantIDs.firstIndex(where: { $0 == clip.variantID }),
                 let sample = samples[clip.sample]
             else { return nil }
-            let value = study.form == .scale ? Double(choice[index]) : choice.contains(index) ? 1 : 0
+            let pickedValue: Double = choice.contains(index) ? 1 : 0
+            let value = study.form == .scale ? Double(choice[index]) : pickedValue
             return Judgement(rater: rater, sample: sample, variantIndex: variantIndex, value: value)
         }
         guard study.form == .pairs else { return shown }
@@ -154,6 +167,8 @@ package struct StudyResults {
         return [judgement]
     }
 
+    /// Evaluates one question: each model's score with its interval, which models may be the best, how many more answers would
+    /// separate neighbours in the ranking, and how well the raters agree.
     private func question(_ question: StudyWords.Question, _ content: ReportContent) -> People.Question {
         let judgements = judgements(question.id)
         let values = values(judgements, nil)
@@ -172,16 +187,16 @@ package struct StudyResults {
         }
         let clusters = min(raters.count, judged.count)
         // With at most three raters or samples, all may agree by chance.
-        let isKnown = clusters > 3
+        let hasEnoughForTests = clusters > 3
         let order = study.variantIDs.indices.filter { values[$0].isFinite }.sorted { values[$0] > values[$1] }
-        // Strengths differ by a factor, whose uncertainty does not depend on how large they are.
+        // Bradley–Terry strengths matter only as ratios, so they are compared on a logarithmic scale.
         let scale = { study.form == .pairs ? log(max($0, 1e-3)) : $0 }
         func difference(_ one: Int, _ other: Int) -> PigeonholeBootstrap.Resampled {
             resampled[one].combined(with: resampled[other]) { scale($0) - scale($1) }
         }
         let results = order.map { variantIndex in
             let isBest =
-                !isKnown || variantIndex == order[0]
+                !hasEnoughForTests || variantIndex == order[0]
                 || (bootstrap.interval(difference(order[0], variantIndex)).map { $0.lower <= 0 } ?? true)
             return People.Result(
                 variantID: study.variantIDs[variantIndex], value: values[variantIndex],
@@ -191,10 +206,10 @@ package struct StudyResults {
                 answers: judgements.count { $0.variantIndex == variantIndex || $0.other == variantIndex },
                 isBest: isBest)
         }
-        let needs = zip(order, isKnown ? order.dropFirst() : []).map { better, other in
+        let needs = zip(order, hasEnoughForTests ? order.dropFirst() : []).map { better, other in
             People.Need(
                 variantID: study.variantIDs[better], other: study.variantIDs[other],
-                answers: missing(
+                answers: furtherAnswersNeeded(
                     difference: scale(values[better]) - scale(values[other]), difference(better, other),
                     answers: Set(
                         judgements.map {
@@ -219,7 +234,8 @@ package struct StudyResults {
             weights.map { $0.raters[judgement.rater] * $0.samples[judgement.sample] } ?? 1
         }
         guard study.form == .pairs else {
-            var (sums, counts) = (study.variantIDs.map { _ in 0.0 }, study.variantIDs.map { _ in 0.0 })
+            var sums = study.variantIDs.map { _ in 0.0 }
+            var counts = sums
             for judgement in judgements {
                 let weight = weight(judgement)
                 sums[judgement.variantIndex] += weight * judgement.value
@@ -229,7 +245,9 @@ package struct StudyResults {
         }
         var counts = BradleyTerry.Counts(variantCount: study.variantIDs.count)
         for judgement in judgements {
-            let (one, other, weight) = (judgement.variantIndex, judgement.other, weight(judgement))
+            let one = judgement.variantIndex
+            let other = judgement.other
+            let weight = weight(judgement)
             switch judgement.value {
             case 1: counts.wins[one][other] += weight
             case 0: counts.wins[other][one] += weight
@@ -251,18 +269,20 @@ package struct StudyResults {
     /// Returns how many more answers would show a difference with 80 % power at the 5 % level: N·((z₀.₉₇₅ + z₀.₈)·SE/d)² − N.
     ///
     /// - Returns: 0 where there are enough, nil without a difference.
-    private func missing(difference: Double, _ resampled: PigeonholeBootstrap.Resampled, answers: Int) -> Int?
-    {
+    private func furtherAnswersNeeded(
+        difference: Double, _ resampled: PigeonholeBootstrap.Resampled, answers: Int
+    ) -> Int? {
         // The standard error comes from the central 68 % of the resamples, because a few without any win are far off.
-        var middle = bootstrap
-        middle.level = 0.683
-        guard difference > 0, let within = middle.interval(resampled) else { return nil }
+        var oneSigmaBootstrap = bootstrap
+        oneSigmaBootstrap.level = 0.683
+        guard difference > 0, let within = oneSigmaBootstrap.interval(resampled) else { return nil }
         if let known = bootstrap.interval(resampled), known.lower > 0 { return 0 }
         let spread = (within.upper - within.lower) / 2
         let power = StandardNormal.quantile(0.975) + StandardNormal.quantile(0.8)
         let factor = (power * spread / difference) * (power * spread / difference)
         let more = Double(answers) * (factor - 1)
-        return more <= 0 ? 0 : more < 1e6 ? max(1, Int(more.rounded(.up))) : nil
+        if more <= 0 { return 0 }
+        return more < 1e6 ? max(1, Int(more.rounded(.up))) : nil
     }
 
     /// Returns the ratings that each video or pair got, grouped by sample.
@@ -333,7 +353,7 @@ extension StudyResults {
                 let count = Double(group.count)
                 let people = group.reduce(0) { $0 + $1.people } / count
                 let metric = group.reduce(0) { $0 + $1.metric } / count
-                // Equal distances share a rank, also where rounding sets them apart.
+                // Round to 12 decimals, so that values that differ only by floating-point error get the same rank.
                 return group.map { point in
                     [point.people - people, point.metric - metric].map { ($0 * 1e12).rounded() }
                 }
@@ -342,16 +362,17 @@ extension StudyResults {
             let all = groups.joined()
             return Correlation.spearman(all.map { $0[0] }, all.map { $0[1] }) ?? .nan
         }
-        let (videos, found) = (groups.reduce(0) { $0 + $1.count }, value(groups))
-        guard videos >= Self.fewestVideos, found.isFinite else { return nil }
-        var few = bootstrap
-        few.resamples = 500
-        let resampled = few.resampled(raters: 0, samples: groups.count) { _, weights in
+        let videos = groups.reduce(0) { $0 + $1.count }
+        let rho = value(groups)
+        guard videos >= Self.fewestVideos, rho.isFinite else { return nil }
+        var quickBootstrap = bootstrap
+        quickBootstrap.resamples = 500
+        let resampled = quickBootstrap.resampled(raters: 0, samples: groups.count) { _, weights in
             [value(zip(groups, weights).flatMap { Array(repeating: $0, count: Int($1)) })]
         }
         return People.Correlation(
-            metric: metric, category: category, value: found,
-            interval: few.interval(resampled[0])?.clamped(lower: -1, upper: 1),
+            metric: metric, category: category, value: rho,
+            interval: quickBootstrap.interval(resampled[0])?.clamped(lower: -1, upper: 1),
             videos: videos)
     }
 }
