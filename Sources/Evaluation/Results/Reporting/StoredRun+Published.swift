@@ -83,7 +83,8 @@ extension [EngineRecord] {
 extension StoredRun {
     /// Tables of papers that belong beside this run.
     ///
-    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own test set.
+    /// - Parameter all: every table with a metric of the run, instead of only the ablation and the leaderboard of the run's own
+    ///   test set.
     func published(all: Bool) -> PublishedResults? {
         guard plan.hashed.stopping == nil, !plan.variants.contains(where: \.hasFastSampler) else {
             return nil
