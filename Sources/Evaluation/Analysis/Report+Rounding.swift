@@ -24,11 +24,11 @@ extension Report {
         let means = content.variants.compactMap {
             aggregates.group(variantID: $0.id, metric: metric.id)?.summary.mean
         }
-        let sizes = means.map { abs($0 * metric.scale) }.filter { $0.isFinite && $0 > 0 }
+        let magnitudes = means.map { abs($0 * metric.scale) }.filter { $0.isFinite && $0 > 0 }
         let largestValue =
             content.scores.lazy.filter { $0.metric == metric.id }.compactMap(\.value).map(abs).max() ?? 0
         // A mean that is far below the single values is zero for all purposes.
-        guard let smallest = sizes.filter({ 100 * $0 >= largestValue * metric.scale }).min() else {
+        guard let smallest = magnitudes.filter({ 100 * $0 >= largestValue * metric.scale }).min() else {
             return metric.decimals
         }
         let mostDecimals = 12

@@ -23,6 +23,9 @@ extension ReportContent {
     /// Returns the names of variants in a report of several runs. Different variants with the same id are named by their
     /// folders, with as much of the paths as tells them apart.
     ///
+    /// For example, two different variants `ours` from `a/out` and `b/out` become `ours (a-out)` and `ours (b-out)`. If their
+    /// folders are equal, the number of the experiment or run is added.
+    ///
     /// - Parameter areScoredAlike: whether two of them that have the same videos also have the same scores.
     package static func names(of rows: [RunVariant], areScoredAlike: (Int, Int) -> Bool) -> [String] {
         // Generated videos are named by their results folder, and finished ones by the folder that holds them.
@@ -44,24 +47,25 @@ extension ReportContent {
         }
         for name in Set(names).sorted() where areDifferent(name) {
             let indices = indices(name)
-            let enough = (1...max(1, indices.map { folders[$0].count }.max() ?? 1)).first { length in
+            let uniqueSuffixLength = (1...max(1, indices.map { folders[$0].count }.max() ?? 1)).first {
+                length in
                 Set(indices.map { folders[$0].suffix(length) }).count == indices.count
             }
             let needsStore = Set(indices.map { rows[$0].run }).count < indices.count
             let haveOneStore = Set(indices.map { rows[$0].store }).count == 1
             for index in indices {
                 // A model has one row, whatever runs its test sets have.
-                if enough == nil, haveOneStore, let experiment = rows[index].experiment {
+                if uniqueSuffixLength == nil, haveOneStore, let experiment = rows[index].experiment {
                     names[index] = "\(name) (\(rows[index].store.fileName)@\(experiment))"
                     continue
                 }
                 // Two runs over the same folder differ in what it held, or in how it was scored.
-                if enough == nil, needsStore {
+                if uniqueSuffixLength == nil, needsStore {
                     names[index] = "\(folders[index].last ?? name) (\(rows[index].store):\(rows[index].run))"
                     continue
                 }
-                let run = enough == nil ? ["run \(rows[index].run)"] : []
-                let folder = (folders[index].suffix(enough ?? 1) + run).joined(separator: "-")
+                let run = uniqueSuffixLength == nil ? ["run \(rows[index].run)"] : []
+                let folder = (folders[index].suffix(uniqueSuffixLength ?? 1) + run).joined(separator: "-")
                 names[index] = folders[index].last == name ? folder : "\(name) (\(folder))"
             }
         }
@@ -81,18 +85,19 @@ extension ReportContent {
             })
         else { return nil }
         if contents.count > 1 { try joined.take(contents) }
-        var counts = joined.valueCounts
+        var unattributedCounts = joined.valueCounts
         joined.sources = contents.flatMap { content in
             let valueCounts = content.valueCounts
             return content.variants.map { variant in
                 // A run is the source of a metric only if it is the first with any of the variant's values, and has all of
                 // them.
-                let whole = valueCounts[variant.id]?.filter { metric, count in
-                    counts[variant.id]?.removeValue(forKey: metric) == count
+                let fullyCoveredMetrics = valueCounts[variant.id]?.filter { metric, count in
+                    unattributedCounts[variant.id]?.removeValue(forKey: metric) == count
                 }
                 return Source(
                     run: content.provenance.reference ?? "", title: variant.title, variantID: variant.id,
-                    metrics: whole?.keys.sorted() ?? [], experiment: content.provenance.experiment)
+                    metrics: fullyCoveredMetrics?.keys.sorted() ?? [],
+                    experiment: content.provenance.experiment)
             }
         }
         return joined
@@ -125,8 +130,8 @@ extension ReportContent {
         sampleGroups = RelatedSamples.groups(contents.map(\.sampleGroups))
         groupingNotes = contents.flatMap(\.groupingNotes).uniqued()
         // Imported ratings know neither the seeds nor the settings of a model; the run with its videos does.
-        variants = contents.flatMap(\.variants).grouped(by: \.id).map { alike in
-            alike.first { $0.contents != nil } ?? alike[0]
+        variants = contents.flatMap(\.variants).grouped(by: \.id).map { sameID in
+            sameID.first { $0.contents != nil } ?? sameID[0]
         }
         // A score with a value replaces one without, whichever run has it.
         var indicesByAddress = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.address, $0) })
@@ -185,7 +190,8 @@ extension ReportContent {
         provenance.machine = contents.map(\.provenance.machine).uniqued().joined(separator: "; ")
         provenance.seeds = contents.flatMap(\.provenance.seeds).uniqued()
         provenance.command = contents.map(\.provenance.command).joined(separator: "\n")
-        (provenance.run, provenance.reference) = (nil, nil)
+        provenance.run = nil
+        provenance.reference = nil
         provenance.experiment = nil
     }
 
@@ -233,11 +239,11 @@ extension ReportContent {
         let conflicting = conflicts(among: contents)
         return contents.map { content in
             let ids = content.addedDefaults.filter { conflicting[$0] != nil }
-            var rest = content.removing(metrics: Set(ids))
+            var reduced = content.removing(metrics: Set(ids))
             let omissions = ids.map { "\($0) is left out, because the experiments computed it differently" }
-            rest.add(omissions.map(Note.routine))
-            rest.omissions += omissions
-            return rest
+            reduced.add(omissions.map(Note.routine))
+            reduced.omissions += omissions
+            return reduced
         }
     }
 
@@ -250,12 +256,12 @@ extension ReportContent {
             }
         }
         var found: [String: ConditionDifference] = [:]
-        for alike in columns.grouped(by: \.metric.id) {
-            let differences = alike.dropFirst().flatMap {
-                ColumnPair(alike[0], $0, margins: contents[0].margins ?? Margins()).confounds.map(
+        for sameID in columns.grouped(by: \.metric.id) {
+            let differences = sameID.dropFirst().flatMap {
+                ColumnPair(sameID[0], $0, margins: contents[0].margins ?? Margins()).confounds.map(
                     \.difference)
             }
-            found[alike[0].metric.id] = differences.first(where: \.changesQuantity)
+            found[sameID[0].metric.id] = differences.first(where: \.changesQuantity)
         }
         return found
     }
@@ -284,8 +290,8 @@ extension ReportContent {
     /// Returns each metric once, preferring its description in a run that has values of it.
     private static func metrics(of contents: [ReportContent]) -> [MetricInfo] {
         let computed = contents.flatMap(\.computedMetrics)
-        return contents.flatMap(\.metrics).grouped(by: \.id).map { alike in
-            (computed.filter { $0.id == alike[0].id } + alike).first { $0.unavailable == nil } ?? alike[0]
+        return contents.flatMap(\.metrics).grouped(by: \.id).map { sameID in
+            (computed.filter { $0.id == sameID[0].id } + sameID).first { $0.unavailable == nil } ?? sameID[0]
         }
     }
 }

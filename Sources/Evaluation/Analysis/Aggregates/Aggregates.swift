@@ -3,6 +3,9 @@ import Statistics
 /// The means of a report, by variant, metric and category. They are computed from the scores of single videos, in any order,
 /// and from the values of distribution metrics.
 ///
+/// A variant is one model or configuration under test. It has one video for each sample and seed. A distribution metric, such
+/// as FVD, has no score for single videos, but one value for a variant's whole set of videos.
+///
 /// If ranked variants lack samples, all ranked variants are averaged over the samples that they share (`CommonSamples`). A
 /// variant that is not ranked is averaged over all its samples.
 public struct Aggregates: Sendable {
@@ -40,7 +43,8 @@ public struct Aggregates: Sendable {
     }
 
     init(_ content: ReportContent, _ common: [String: CommonSamples], _ bootstrap: ClusterBootstrap) {
-        (self.common, self.bootstrap) = (common, bootstrap)
+        self.common = common
+        self.bootstrap = bootstrap
         sampleGroups = content.sampleGroups
         defects = DefectSurvey(content)
         scores = Dictionary(grouping: content.scores.filter { $0.value != nil }) {
@@ -133,7 +137,9 @@ public struct Aggregates: Sendable {
         disputed.contains(Key(variantID: variantID, metric: metric.id, category: category))
     }
 
-    /// Marks the values as disputed whose comparisons a confound can explain, over all videos and in the affected categories.
+    /// Marks the means that a confound can explain, such as another frame rate, so that no table prints them as the best. If a
+    /// pair has lost its verdict, both overall means are marked. The suspect's means are also marked in each category that the
+    /// confound touches.
     mutating func dispute(_ pairs: [ConfoundedPair], in metric: MetricInfo, allowed: Allowances) {
         for pair in pairs {
             if !pair.withholding.isEmpty {
@@ -144,9 +150,11 @@ public struct Aggregates: Sendable {
             for confound in pair.confounds
             where !allowed.contains(confound.kind) && confound.difference.effect(on: metric) != .slight {
                 for variantID in pair.suspects(of: confound) {
-                    let touched = all(variantID, metric.id).filter { confound.touches($0.video.sample) }
+                    let affectedScores = all(variantID, metric.id).filter {
+                        confound.touches($0.video.sample)
+                    }
                     disputed.formUnion(
-                        touched.map {
+                        affectedScores.map {
                             Key(variantID: variantID, metric: metric.id, category: $0.video.category)
                         })
                 }

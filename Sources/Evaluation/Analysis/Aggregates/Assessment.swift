@@ -3,7 +3,14 @@ import Statistics
 /// The result of comparing a model with a baseline in one metric: the paired difference, its interval, its test and the
 /// verdict.
 ///
-/// ``Evidence`` corrects it for the number of tests in the whole report.
+/// An assessment is made in three steps:
+/// 1. An initialiser measures the difference and runs one of the tests of `Test`.
+/// 2. ``Evidence`` corrects the p value for the number of tests in the whole report.
+/// 3. `decide()` derives the verdict. It runs again whenever the p value, the margin or the direction changes.
+///
+/// The margin is the largest difference that still counts as equivalent. A confound is a difference other than quality, such as
+/// the frame rate, that could explain the result. A distribution metric, such as FVD, is biased in small sets, so an unbiased
+/// substitute is tested in its place: the `kernel` test.
 package struct Assessment: Sendable, Codable, Equatable {
     /// Where the interval and the p value come from.
     package enum Test: String, Sendable, Codable {
@@ -82,9 +89,10 @@ package struct Assessment: Sendable, Codable, Equatable {
         guard isIdentical != true else { return "identical videos" }
         // The cause is not repeated here, because a note below the table names it.
         guard !isWithheld else { return "not tested" }
-        let unlike = differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
-        guard notTested == nil else { return "not tested" + unlike }
-        return (verdict == .notEnoughData ? "undecided" : verdict.words) + unlike
+        let differencesSuffix =
+            differences.map { " (differs in \(Phrase.list($0.map(\.kind.rawValue))))" } ?? ""
+        guard notTested == nil else { return "not tested" + differencesSuffix }
+        return (verdict == .notEnoughData ? "undecided" : verdict.words) + differencesSuffix
     }
 
     /// Whether the verdict is withheld because a confound can explain the result.
@@ -189,7 +197,8 @@ package struct Assessment: Sendable, Codable, Equatable {
             if test == .significant, kernel.contradicts(difference) { test = .notSignificant }
             // The metric's own interval has the bias that the kernel distance avoids. It serves only to show equivalence.
             let isSmall = interval.map { -margin <= $0.lower && $0.upper <= margin } ?? false
-            if !isSmall || kernel.isSignificant && !kernel.isWithin(relativeMargin) { interval = nil }
+            let kernelShowsDifference = kernel.isSignificant && !kernel.isWithin(relativeMargin)
+            if !isSmall || kernelShowsDifference { interval = nil }
         }
         return Verdict(
             difference: difference, interval: interval, test: test, goal: direction.goal,
@@ -210,8 +219,8 @@ package struct Assessment: Sendable, Codable, Equatable {
             result.tests = tests
             result.adjustedPValue = assessment.pValue == nil ? nil : adjusted.popFirst()
             // A test with few samples can still pass a later step of the correction, after larger ones have passed.
-            if let samples = result.samples, samples < needed, result.adjustedPValue ?? 1 >= Comparison.level
-            {
+            let isNotSignificant = result.adjustedPValue ?? 1 >= Comparison.level
+            if let samples = result.samples, samples < needed, isNotSignificant {
                 result.notTested = Shortfall(reason: .fewSamples, samples: samples, needed: needed)
             }
             result.decide()
@@ -407,11 +416,12 @@ extension Assessment {
         result.adjustedPValue = pValue.map { min(1, $0 / share) }
         if let interval, count > 1 {
             let level = Comparison.level * share
-            let usual = StudentT.quantile(tail: (1 - interval.level) / 2, degreesOfFreedom: Double(count - 1))
-            let strict = StudentT.quantile(tail: level / 2, degreesOfFreedom: Double(count - 1))
-            let half = (interval.upper - interval.lower) / 2 * strict / usual
+            let uncorrectedQuantile = StudentT.quantile(
+                tail: (1 - interval.level) / 2, degreesOfFreedom: Double(count - 1))
+            let correctedQuantile = StudentT.quantile(tail: level / 2, degreesOfFreedom: Double(count - 1))
+            let halfWidth = (interval.upper - interval.lower) / 2 * correctedQuantile / uncorrectedQuantile
             result.jointInterval = Interval(
-                lower: difference - half, upper: difference + half, level: 1 - level)
+                lower: difference - halfWidth, upper: difference + halfWidth, level: 1 - level)
         }
         result.decide()
         return result
@@ -424,87 +434,6 @@ extension Direction {
         case .higher: .higher
         case .lower: .lower
         case .neither: .neither
-        }
-    }
-}
-
-/// Why a difference was not tested.
-package struct Shortfall: Sendable, Codable, Hashable {
-    package enum Reason: String, Sendable, Codable {
-        /// No outcome of the permutation test could be significant.
-        case fewSamples = "too_few_samples"
-        /// A distribution metric of so few samples says little about the distribution.
-        case smallSet = "too_few_samples_for_distribution"
-        /// The bias or the error of a distribution metric is more than half of its value.
-        case noise = "mostly_noise"
-        /// The `KernelTest` significantly prefers the model that has the worse value.
-        case disagreement = "kernel_distance_disagrees"
-        /// Some samples are related. Sequential tests, and distribution metrics without `SampleScores`, need independent ones.
-        case relatedSamples = "related_samples"
-        /// A `Confound` can explain the result.
-        case confounded
-    }
-
-    package var reason: Reason
-    package var samples: Int
-    /// The fewest samples that allow a test; nil if that is unknown.
-    package var needed: Int?
-    /// True if the numbers count groups of related samples.
-    var countsGroups: Bool?
-    /// The kinds of the confounds.
-    var causes: [ConditionDifference.Kind]?
-
-    private enum CodingKeys: String, CodingKey { case reason, samples, needed, countsGroups, causes }
-
-    /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
-    package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors
-
-    /// The fewest samples with which one of so many tests can be significant.
-    package static func fewestSamples(tests: Int) -> Int {
-        PairedPermutationTest.minimumClusters(level: Comparison.level, tests: tests)
-    }
-
-    /// The lack of samples that would prevent a verdict even without the confound. It is nil unless the verdict is withheld.
-    package var lackOfSamples: Shortfall? {
-        guard reason == .confounded, needed != nil else { return nil }
-        return Shortfall(reason: .fewSamples, samples: samples, needed: needed, countsGroups: countsGroups)
-    }
-
-    /// A clause such as `4 samples cannot show a significant difference; at least 8 are needed`.
-    package var text: String {
-        if let lackOfSamples { return lackOfSamples.text }
-        let count = CountText.text(samples, countsGroups == true ? "independent group" : "sample")
-        var advice = needed.map { "; at least \($0) are needed" } ?? ""
-        if countsGroups == true {
-            advice += " (a manifest's column “group” says which samples are independent)"
-        }
-        return switch reason {
-        case .fewSamples: "\(count) cannot show a significant difference\(advice)"
-        case .smallSet: "\(count) \(samples == 1 ? "is" : "are") too few for a distribution metric\(advice)"
-        case .noise: "the values are biased and unstable with \(count)"
-        case .disagreement:
-            "\(Self.disagreementText); with \(count), the value rewards copying the input image, or less diversity"
-        case .relatedSamples: "some samples are related, and this test needs independent ones"
-        case .confounded: "\(Phrase.list((causes ?? []).map(\.title))) can explain the result"
-        }
-    }
-
-    static let disagreementText = "the test prefers the model with the worse value"
-}
-
-extension Shortfall {
-    /// Returns nil if the values of a distribution metric can be compared, and otherwise says that the sets are too small or
-    /// noisy.
-    init?(sets: [ReportContent.SetValue], samples: Int) {
-        guard let videos = sets.map({ min($0.videos, $0.vectors) }).min() else { return nil }
-        let samples = min(samples, videos)
-        if samples < Self.fewestSamplesOfSets {
-            self.init(reason: .smallSet, samples: samples, needed: Self.fewestSamplesOfSets)
-        } else if sets.allSatisfy(\.isMostlyNoise) {
-            // One such value alone may belong to a model close to the real videos, which can be told from worse ones.
-            self.init(reason: .noise, samples: samples, needed: nil)
-        } else {
-            return nil
         }
     }
 }

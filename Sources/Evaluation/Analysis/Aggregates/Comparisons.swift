@@ -35,12 +35,13 @@ public struct Comparisons: Sendable {
         _ evidence: Evidence
     ) {
         let rows = RowPairs(content.variants)
-        let awaited = content.stopping?.pairs.map(Pair.init) ?? []
-        let asked = design.steps.map(Pair.init) + awaited + rows.againstStatedBaseline
-        let common = design.testsAllPairs ? rows.all : rows.ordered(asked)
+        let stoppingPairs = content.stopping?.pairs.map(Pair.init) ?? []
+        let requestedPairs = design.steps.map(Pair.init) + stoppingPairs + rows.againstStatedBaseline
+        let common = design.testsAllPairs ? rows.all : rows.ordered(requestedPairs)
         alwaysTested = Set(common)
         // A model with another protocol than the ranked ones still has its own planned comparisons.
-        let apart = Set(RankedVariants(content).apart.filter { !$0.isShort }.map(\.variantID))
+        let withOtherProtocol = Set(
+            RankedVariants(content).apart.filter { !$0.isShort }.map(\.variantID))
 
         for metric in content.metrics {
             func assessment(_ contrast: VariantContrast) -> Assessment? {
@@ -58,10 +59,10 @@ public struct Comparisons: Sendable {
             let ranked = Set(aggregates.common[metric.id]?.variantIDs ?? [])
             for step in design.steps {
                 let ends = [step.baseline, step.variant]
-                guard ranked.isSuperset(of: ends) || apart.isSuperset(of: ends),
-                    let found = self.assessment(of: step.variant, against: step.baseline, in: metric.id)
+                guard ranked.isSuperset(of: ends) || withOtherProtocol.isSuperset(of: ends),
+                    let stepTest = self.assessment(of: step.variant, against: step.baseline, in: metric.id)
                 else { continue }
-                contrasts.append(Contrast(metric: metric.id, step: step, assessment: found))
+                contrasts.append(Contrast(metric: metric.id, step: step, assessment: stepTest))
             }
             for factorial in design.factorials where ranked.isSuperset(of: factorial.variants.values) {
                 effects += FactorialEffect.all(of: factorial, in: metric, test: assessment)
@@ -121,11 +122,11 @@ extension Comparisons.Pair {
 /// Lists the pairs of variants that may be compared. Both must share a protocol, and the baseline is the earlier table row.
 struct RowPairs {
     private let rows: [Variant]
-    private let indicesByMetric: [String: Int]
+    private let indicesByID: [String: Int]
 
     init(_ variants: [Variant]) {
         rows = variants.filter(\.competes)
-        indicesByMetric = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
+        indicesByID = Dictionary(rows.enumerated().map { ($1.id, $0) }) { first, _ in first }
     }
 
     var all: [Comparisons.Pair] {
@@ -134,14 +135,14 @@ struct RowPairs {
 
     /// The pairs of each variant with the named baseline or the default variant. The list is empty if there is neither.
     var againstStatedBaseline: [Comparisons.Pair] {
-        guard let baseline = rows.namedBaseline.flatMap({ indicesByMetric[$0.id] }) else { return [] }
+        guard let baseline = rows.namedBaseline.flatMap({ indicesByID[$0.id] }) else { return [] }
         return rows.indices.filter { $0 != baseline }.compactMap { pair($0, above: baseline) }
     }
 
     /// Returns the given pairs that may be compared, without duplicates, in the direction and order of `all`.
     func ordered(_ pairs: [Comparisons.Pair]) -> [Comparisons.Pair] {
         let indices = pairs.map {
-            [indicesByMetric[$0.variantID], indicesByMetric[$0.baseline]].compactMap(\.self).sorted(by: >)
+            [indicesByID[$0.variantID], indicesByID[$0.baseline]].compactMap(\.self).sorted(by: >)
         }
         return Set(indices.filter { $0.count == 2 && $0[0] != $0[1] }).sorted {
             $0.lexicographicallyPrecedes($1)

@@ -1,6 +1,8 @@
 import Statistics
 
 /// A summary of a run with a stopping rule: which comparisons it has decided, and how many videos that took.
+///
+/// Such a run tests its comparisons repeatedly, and stops generating videos once they have a verdict.
 package struct EarlyStopping: Sendable, Codable, Equatable {
     /// The numbers of samples and videos that one variant has used.
     package struct StoppedVariant: Sendable, Codable, Equatable {
@@ -43,14 +45,15 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         totalSamples = rule.order.count
         totalVideos = models.reduce(0) { $0 + rule.order.count * max(1, $1.seeds.count) }
         variants = models.map { model in
-            let ownVideos = videos[model.id] ?? []
+            let modelVideos = videos[model.id] ?? []
             // A run with only distribution metrics has no scores of single videos.
-            let ofSets = content.setValues.filter { $0.variantID == model.id }.map(\.videos).max() ?? 0
+            let largestSetSize =
+                content.setValues.filter { $0.variantID == model.id }.map(\.videos).max() ?? 0
             let seeds = max(1, model.seeds.count)
             return StoppedVariant(
                 variant: model.id,
-                samples: max(Set(ownVideos.map(\.sample)).count, (ofSets + seeds - 1) / seeds),
-                videos: max(ownVideos.count, ofSets))
+                samples: max(Set(modelVideos.map(\.sample)).count, (largestSetSize + seeds - 1) / seeds),
+                videos: max(modelVideos.count, largestSetSize))
         }
         usedVideos = variants.reduce(0) { $0 + $1.videos }
         decisions = rule.pairs.flatMap { pair in

@@ -2,8 +2,11 @@ import Statistics
 
 /// Decides which variants are ranked with each other.
 ///
-/// Variants with different protocols are never mixed. A variant that lacks more than a tenth of the samples is not ranked, so
-/// that it does not shrink the samples on which the others are compared.
+/// A protocol is the size and length at which the videos are scored. The steps are:
+/// 1. Take the largest group of variants that share a protocol.
+/// 2. If they fall into several blocks that have no sample in common, rank none of them.
+/// 3. Otherwise, exclude each variant that lacks more than a tenth of the samples. It would shrink the samples on which the
+///   others are compared.
 public struct RankedVariants: Sendable, Codable, Equatable {
     /// A variant that is not ranked.
     public struct Apart: Sendable, Codable, Equatable {
@@ -13,7 +16,9 @@ public struct RankedVariants: Sendable, Codable, Equatable {
         package private(set) var isShort = false
 
         init(variantID: String, reason: String, isShort: Bool) {
-            (self.variantID, self.reason, self.isShort) = (variantID, reason, isShort)
+            self.variantID = variantID
+            self.reason = reason
+            self.isShort = isShort
         }
 
         private enum CodingKeys: String, CodingKey { case variantID = "variant", reason }
@@ -37,27 +42,29 @@ public struct RankedVariants: Sendable, Codable, Equatable {
         let groups = Self.largestGroups(content.variants.filter(\.competes))
         let groupSets = groups.map(Set.init)
         let shared = (groups.first ?? []).filter { id in groupSets.allSatisfy { $0.contains(id) } }
-        let alike = shared.count > 1 ? shared : []
+        let withOneProtocol = shared.count > 1 ? shared : []
         let scored = content.scoredSamples
         // The samples of a variant with only distribution metrics are unknown. `CommonSamples` checks the sizes of its sets
         // instead.
         let withSets = Set(content.setValues.map(\.variantID))
-        let counted = alike.filter { scored[$0] != nil || !withSets.contains($0) }
-        let samples = Dictionary(uniqueKeysWithValues: counted.map { ($0, scored[$0] ?? []) })
-        let blocks = Self.blocks(of: counted, samples)
+        let withKnownSamples = withOneProtocol.filter { scored[$0] != nil || !withSets.contains($0) }
+        let samples = Dictionary(uniqueKeysWithValues: withKnownSamples.map { ($0, scored[$0] ?? []) })
+        let blocks = Self.blocks(of: withKnownSamples, samples)
         let hasBlocks = blocks.count { $0.count > 1 } > 1
         self.blocks = hasBlocks ? blocks : nil
         let short = content.stopping == nil && !hasBlocks ? Shortage.all(samples) : [:]
-        let ranked = hasBlocks ? [] : alike.filter { short[$0] == nil }
+        let ranked = hasBlocks ? [] : withOneProtocol.filter { short[$0] == nil }
         self.ranked = ranked
         pooled = Self.largestGroups(content.variants).first ?? []
         let rankedIDs = Set(ranked)
-        let inBlocks = Set(hasBlocks ? counted : [])
+        let inBlocks = Set(hasBlocks ? withKnownSamples : [])
         apart = content.variants.filter { !rankedIDs.contains($0.id) }.map { variant in
             let reason =
-                inBlocks.contains(variant.id)
-                ? "other samples than some models"
-                : short[variant.id]?.text ?? Self.reason(toExclude: variant)
+                if inBlocks.contains(variant.id) {
+                    "other samples than some models"
+                } else {
+                    short[variant.id]?.text ?? Self.reason(toExclude: variant)
+                }
             return Apart(variantID: variant.id, reason: reason, isShort: short[variant.id] != nil)
         }
     }
@@ -67,9 +74,9 @@ public struct RankedVariants: Sendable, Codable, Equatable {
         var blockSamples: [Set<String>] = []
         for variantID in variantIDs {
             let variantSamples = samples[variantID] ?? []
-            let touched = blockSamples.filter { !$0.isDisjoint(with: variantSamples) }
+            let overlapping = blockSamples.filter { !$0.isDisjoint(with: variantSamples) }
             blockSamples.removeAll { !$0.isDisjoint(with: variantSamples) }
-            blockSamples.append(touched.reduce(variantSamples) { $0.union($1) })
+            blockSamples.append(overlapping.reduce(variantSamples) { $0.union($1) })
         }
         let scored = variantIDs.filter { samples[$0]?.isEmpty == false }
         return scored.grouped { variantID in
@@ -82,9 +89,9 @@ public struct RankedVariants: Sendable, Codable, Equatable {
     private static func largestGroups(_ variants: [Variant]) -> [[String]] {
         let kinds = variants.uniqued { ["\($0.competes)"] + $0.protocolNames }
         let groups = kinds.flatMap { variant in
-            let alike = variants.filter { $0.competes == variant.competes }
+            let sameRole = variants.filter { $0.competes == variant.competes }
             return variant.protocolNames.sorted().map { name in
-                alike.filter { $0.protocolNames.contains(name) }.map(\.id)
+                sameRole.filter { $0.protocolNames.contains(name) }.map(\.id)
             }
         }
         let size = groups.map(\.count).max()
@@ -123,7 +130,8 @@ package struct Shortage: Hashable, Sendable {
     /// Returns nil if the variant has enough samples.
     private init?(_ samples: Int, of expected: Int) {
         guard !Self.tolerates(expected - samples, of: expected) else { return nil }
-        (self.samples, self.expected) = (samples, expected)
+        self.samples = samples
+        self.expected = expected
     }
 
     /// Finds the variants that lack samples, given the samples of each variant id.
@@ -184,8 +192,9 @@ package struct CommonSamples: Sendable {
     ///
     /// - Parameter category: nil for the mean over all. Where a category has no common sample, variants keep their own.
     package func includes(_ video: ReportContent.VideoKey, category: String?) -> Bool {
-        !limits(video.variantID) || names.contains(video.sample)
-            || category.map { !categories.contains($0) } == true
+        if !limits(video.variantID) || names.contains(video.sample) { return true }
+        guard let category else { return false }
+        return !categories.contains(category)
     }
 
     /// Finds the ranked variants and their shared samples for each metric id.

@@ -1,6 +1,10 @@
 import Statistics
 
 /// The ranking of a report's variants: which of them are ranked, on which samples, their tests, and the leaders of each metric.
+///
+/// The leaders of a metric are the variant with the best mean and those that are not significantly worse; tables mark them. A
+/// confound is a difference other than quality, such as the frame rate. A mean that it can explain is disputed, and cannot
+/// lead.
 package struct Ranking: Sendable {
     package let variants: RankedVariants
     /// Means over the samples that the ranked variants share.
@@ -33,19 +37,19 @@ package struct Ranking: Sendable {
         comparisons = Deferred { [aggregates, evidence] in
             Comparisons(content, design, aggregates, bootstrap, evidence)
         }
-        var few: [MetricInfo] = []
+        var metricsWithFewSamples: [MetricInfo] = []
         for metric in content.metrics {
             switch leaders[metric.id]?.undecided {
-            case .fewSamples where !hasLeaders: few.append(metric)
+            case .fewSamples where !hasLeaders: metricsWithFewSamples.append(metric)
             case let reason: unranked[metric.id] = reason?.text
             }
         }
-        let shortfalls = few.compactMap { leaders[$0.id]?.shortfall }
+        let shortfalls = metricsWithFewSamples.compactMap { leaders[$0.id]?.shortfall }
         guard let samples = shortfalls.map(\.samples).max(),
             let needed = shortfalls.compactMap(\.needed).max()
         else { return }
         shortage =
-            "No best model for \(Phrase.quoted(few.map(\.title))): with \(CountText.text(samples, "sample")), "
+            "No best model for \(Phrase.quoted(metricsWithFewSamples.map(\.title))): with \(CountText.text(samples, "sample")), "
             + "no difference can be significant; at least \(needed) are needed."
     }
 
@@ -155,33 +159,35 @@ package struct Leaders: Sendable {
             return
         }
         let sets = order.compactMap { aggregates.set($0.variantID, metric.id) }
-        let leads = order.dropFirst().compactMap { test(order[0].variantID, $0.variantID) }
-        shortfall = leads.compactMap(\.notTested).max { $0.samples < $1.samples }
-        guard !leads.contains(where: { $0.notTested?.reason == .disagreement }) else {
+        let testsOfBest = order.dropFirst().compactMap { test(order[0].variantID, $0.variantID) }
+        shortfall = testsOfBest.compactMap(\.notTested).max { $0.samples < $1.samples }
+        guard !testsOfBest.contains(where: { $0.notTested?.reason == .disagreement }) else {
             undecided = .disagreement
             return
         }
-        guard leads.contains(where: \.isTested) else {
+        guard testsOfBest.contains(where: \.isTested) else {
             if Shortfall(sets: sets, samples: content.testSet.samples) != nil {
                 undecided = .noise(videos: sets[0].videos)
             } else if let samples = shortfall?.samples {
                 undecided = .fewSamples(samples)
             } else {
-                undecided = leads.isEmpty ? .differentVideos : .noTest
+                undecided = testsOfBest.isEmpty ? .differentVideos : .noTest
             }
             return
         }
         // If a test contradicts the order of the means, it was made on other videos than the means.
-        guard leads.count == order.count - 1, leads.allSatisfy({ $0.lead >= 0 }) else {
+        guard testsOfBest.count == order.count - 1, testsOfBest.allSatisfy({ $0.lead >= 0 }) else {
             undecided = .differentVideos
             return
         }
         best = order.prefix { $0.summary.mean == order[0].summary.mean }.count
         // Only a test can earn the mark for "not significantly worse".
-        let tied = zip(order.dropFirst(), leads).filter { $1.isTested && !$1.verdict.isDifference }.map(\.0)
-        variantIDs = (order[..<best] + tied).map(\.variantID).uniqued()
+        let notSignificantlyWorse = zip(order.dropFirst(), testsOfBest).filter {
+            $1.isTested && !$1.verdict.isDifference
+        }.map(\.0)
+        variantIDs = (order[..<best] + notSignificantlyWorse).map(\.variantID).uniqued()
         ranks = Dictionary(uniqueKeysWithValues: zip(variantIDs, 0...))
-        untested = Set(zip(order.dropFirst(), leads).filter { !$1.isTested }.map(\.0.variantID))
+        untested = Set(zip(order.dropFirst(), testsOfBest).filter { !$1.isTested }.map(\.0.variantID))
     }
 
     package var isNoise: Bool { if case .noise = undecided { true } else { false } }

@@ -1,8 +1,10 @@
 import Statistics
 
 extension StoppingRule {
-    /// Creates the rule for a run. It waits for the comparisons with the stated baseline or, without one, for the planned
-    /// comparisons and the pairs that these do not cover.
+    /// Creates the rule that tells a run when it has enough samples: when certain pairs of variants have a verdict.
+    ///
+    /// If there is a stated baseline, these are each variant against it. Otherwise they are the planned comparisons, whose
+    /// variants differ in one factor, and every pair with a variant that is in no planned comparison.
     package init(metrics: [String], variants: [Variant], seed: UInt64, order: [String]) {
         let design = Design(variants)
         let rows = RowPairs(variants)
@@ -10,14 +12,14 @@ extension StoppingRule {
         let planned = design.steps.map(Comparisons.Pair.init).filter {
             comparable.contains($0) || comparable.contains($0.reversed)
         }
-        let others =
+        let unplannedPairs =
             design.covers(design.variants.map(\.id)) ? [] : rows.all.filter { !$0.isCovered(by: design) }
         self.metrics = metrics
         self.seed = seed
         self.order = order
         clearsMargin = true
-        let stated = rows.againstStatedBaseline
-        pairs = (stated.isEmpty ? planned + others : stated).map {
+        let baselinePairs = rows.againstStatedBaseline
+        pairs = (baselinePairs.isEmpty ? planned + unplannedPairs : baselinePairs).map {
             Pair(variant: $0.variantID, baseline: $0.baseline)
         }
     }

@@ -12,7 +12,11 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         case quality, semantic, total
 
         package var title: String {
-            self == .total ? "Total" : self == .quality ? "Quality score" : "Semantic score"
+            switch self {
+            case .quality: "Quality score"
+            case .semantic: "Semantic score"
+            case .total: "Total"
+            }
         }
     }
 
@@ -101,12 +105,16 @@ package struct VBenchScores: Sendable, Codable, Equatable {
         let weights = VBenchDimension.all.filter { $0.aspect == dimension.aspect }.reduce(0) {
             $0 + $1.weight
         }
-        let shareOfAspect = part != .total ? 1 : dimension.aspect == .quality ? 0.8 : 0.2
+        let shareInTotal = dimension.aspect == .quality ? 0.8 : 0.2
+        let shareOfAspect = part == .total ? shareInTotal : 1
         return shareOfAspect * dimension.weight / weights
     }
 
-    /// The interval is that of the mean of value + S·u_s over the S samples, where u_s is what sample s adds to the deviation
-    /// in all dimensions together. There is none if a dimension has a single sample, whose spread is unknown.
+    /// Returns one of the three scores with its confidence interval, or nil if one of its dimensions is missing.
+    ///
+    /// The score is a weighted sum of means over different samples, so it has no per-sample values to bootstrap. Each of the S
+    /// samples therefore gets the pseudo-value score + S·u, where u is what the sample adds to the deviations of all
+    /// dimensions. There is no interval if a dimension has a single sample, whose spread is unknown.
     private static func value(
         _ part: Part, _ values: [String: VBenchValues], _ groups: [String: String],
         _ bootstrap: ClusterBootstrap

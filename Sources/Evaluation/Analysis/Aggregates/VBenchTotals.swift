@@ -96,7 +96,9 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
         lowest = Self.combined(.total) { scores.means[$0] ?? 0 }
         highest = Self.combined(.total) { scores.means[$0] ?? 1 }
         guard missing.isEmpty else { return }
-        (i2v, quality, total) = (scores.value(.i2v), scores.value(.quality), scores.value(.total))
+        i2v = scores.value(.i2v)
+        quality = scores.value(.quality)
+        total = scores.value(.total)
     }
 
     /// The total or one of its halves.
@@ -138,10 +140,10 @@ private struct DimensionScores {
     /// deviation; nil where a dimension has a single sample, whose spread is unknown.
     func value(_ part: VBenchTotals.Part, minus other: DimensionScores? = nil) -> VBenchTotals.Value {
         let value = total(part) - (other?.total(part) ?? 0)
-        guard var sums = spread(part) else { return .init(value: value) }
+        guard var sums = deviationsBySample(part) else { return .init(value: value) }
         if let other {
-            guard let theirs = other.spread(part) else { return .init(value: value) }
-            sums.merge(theirs.mapValues { -$0 }, uniquingKeysWith: +)
+            guard let baselineDeviations = other.deviationsBySample(part) else { return .init(value: value) }
+            sums.merge(baselineDeviations.mapValues { -$0 }, uniquingKeysWith: +)
         }
         let samples = Double(sums.count)
         let groups = RelatedSamples.groups([groups, other?.groups ?? [:]])
@@ -160,7 +162,7 @@ private struct DimensionScores {
 
     func total(_ part: VBenchTotals.Part) -> Double { VBenchTotals.combined(part) { means[$0] ?? 0 } }
 
-    private func spread(_ part: VBenchTotals.Part) -> [String: Double]? {
+    private func deviationsBySample(_ part: VBenchTotals.Part) -> [String: Double]? {
         var sums: [String: Double] = [:]
         for dimension in VBenchTotals.dimensions {
             let slope = dimension.share(of: part) / (dimension.upper - dimension.lower)
@@ -217,12 +219,14 @@ extension VBenchTotals {
     static func differences(
         _ variant: Variant, _ aggregates: Aggregates, to baseline: Variant, _ others: Aggregates
     ) -> [Difference] {
-        let (scores, theirs) = (DimensionScores(variant.id, aggregates), DimensionScores(baseline.id, others))
-        guard min(scores.means.count, theirs.means.count) == dimensions.count else { return [] }
+        let scores = DimensionScores(variant.id, aggregates)
+        let baselineScores = DimensionScores(baseline.id, others)
+        guard min(scores.means.count, baselineScores.means.count) == dimensions.count else { return [] }
         return Part.allCases.map { part in
             Difference(
                 part: part, variantID: variant.title, baseline: baseline.title, value: scores.total(part),
-                baselineValue: theirs.total(part), interval: scores.value(part, minus: theirs).interval)
+                baselineValue: baselineScores.total(part),
+                interval: scores.value(part, minus: baselineScores).interval)
         }
     }
 }

@@ -87,10 +87,10 @@ package struct Claim: Sendable, Codable, Hashable {
 extension Claim {
     /// - Parameter tests: all that the claim rests on; at least one.
     package init(_ kind: Kind, _ contrast: VariantContrast, in metric: MetricInfo, tests: [Assessment]) {
-        func doubt(_ test: Assessment) -> Double {
+        func closenessToFailing(_ test: Assessment) -> Double {
             kind == .equivalent ? abs(test.difference) : test.adjustedPValue ?? 1
         }
-        let closest = tests.max { doubt($0) < doubt($1) } ?? tests[0]
+        let closest = tests.max { closenessToFailing($0) < closenessToFailing($1) } ?? tests[0]
         self.init(
             kind: kind, metrics: [metric.id], variants: contrast.variants.uniqued(),
             baselines: contrast.baselines.uniqued(),
@@ -169,8 +169,8 @@ extension ReportContent {
     package func baseline(preferring preferred: String? = nil) -> String? {
         let variants = variants.filter(\.competes)
         let full = variants.first?.hasComponents == true ? variants.first(where: \.isFullModel) : nil
-        let usual = stopping?.pairs.first?.baseline ?? (full ?? variants.first)?.id
-        return statedBaseline ?? preferred ?? usual
+        let fallback = stopping?.pairs.first?.baseline ?? (full ?? variants.first)?.id
+        return statedBaseline ?? preferred ?? fallback
     }
 }
 

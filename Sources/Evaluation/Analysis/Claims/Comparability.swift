@@ -155,12 +155,15 @@ package struct Comparability {
 
         // Components do not count, because the table row names them. The adapter's `checkout` and `device` only say where it
         // runs.
-        let known = sides + [VariantSetting.weights, "checkout", "device"] + variant.components.map(\.name)
+        let ignoredNames =
+            sides + [VariantSetting.weights, "checkout", "device"] + variant.components.map(\.name)
         let chosenFirst =
             settings.filter { $0.origin != .standard } + settings.filter { $0.origin == .standard }
-        for setting in chosenFirst where !known.contains(setting.name) {
+        for setting in chosenFirst where !ignoredNames.contains(setting.name) {
             let published = publishedSettings[setting.name]
-            let isUsual = published?.contains(setting.value) ?? (setting.origin ?? .standard == .standard)
+            // A setting that the authors' code lacks counts as unchanged while it has its default value.
+            let isDefault = (setting.origin ?? .standard) == .standard
+            let isUsual = published?.contains(setting.value) ?? isDefault
             if !isUsual {
                 found.append(.setting(name: setting.name, found: setting.value, published: published?.first))
             }

@@ -3,6 +3,14 @@ import Synchronization
 
 /// All tests behind the sentences, marks, charts and files of a report. They share one error rate, over metrics, contrasts and the
 /// test sets of a sweep.
+///
+/// A contrast is a variant against a baseline, or the mean of several variants against the mean of several baselines. The error
+/// rate is the 5 % chance that a report asserts any false difference. The initialiser divides it into `shares` for the kinds of
+/// test, and sets up one joint permutation test (max-T) of all per-video scores.
+///
+/// `test(_:in:)` then judges one contrast in one metric. It takes the result from the joint test or, if the metric is not part
+/// of that, runs a separate one. Finally it withholds the verdict if a confound, such as another frame rate, can explain the
+/// result.
 package final class Evidence: Sendable {
     /// The kinds of test. The kinds that occur in a report divide its error rate in proportion to their weights.
     package enum Part {
@@ -24,7 +32,7 @@ package final class Evidence: Sendable {
         }
     }
 
-    private struct Question: Hashable {
+    private struct TestKey: Hashable {
         var contrast: VariantContrast
         var metric: String
     }
@@ -37,14 +45,14 @@ package final class Evidence: Sendable {
     private let rows: VideoRows
     private let maxT: MaxTTest
     /// Ids of the metrics in `maxT`, in the order of its tables.
-    private let tables: [String]
-    private let awaited: Set<Question>
+    private let jointMetricIDs: [String]
+    private let awaited: Set<TestKey>
     private let search: ConfoundSearch
     private let allowed: Allowances
     /// The part of the error rate for one test of each kind. All scores are one test, and so are all categories.
     package let shares: [Part: Double]
     private let samplesNeeded: Int
-    private let answers = Mutex<[Question: Assessment?]>([:])
+    private let cachedTests = Mutex<[TestKey: Assessment?]>([:])
 
     /// The part of the error rate for one interval that can show a distribution metric to be equivalent. A false equivalence is
     /// another error than a false difference, so this takes nothing from `shares`.
@@ -56,7 +64,8 @@ package final class Evidence: Sendable {
     package static func samplesNeeded(for design: Design, testSetCount: Int) -> Int {
         let comparisons =
             design.families.map(\.count).max() ?? design.variants.prefix(4).map(\.id).allPairs.count
-        // Up to four comparisons, each gets a pattern of signs below the level. More of them share those patterns.
+        // A permutation test of N samples has only 2^N patterns of signs, which limits how small a p value can be. The samples
+        // must suffice for a correction over the comparisons, of which at most four count, and for one over the test sets.
         return max(
             Shortfall.fewestSamples(tests: min(4, comparisons)),
             PairedPermutationTest.minimumClusters(
@@ -71,47 +80,48 @@ package final class Evidence: Sendable {
             variants.count { aggregates.group(variantID: $0.id, metric: metric.id) != nil } > 1
                 && !content.hasSmallSets(in: metric)
         }
-        let sets = Set(content.setValues.map(\.metric))
-        let fixed = testable.filter { !content.isSequential($0.id) }
-        let ofVideos = fixed.filter { !sets.contains($0.id) }
-        let scoredSets = fixed.filter { metric in
+        let distributionMetricIDs = Set(content.setValues.map(\.metric))
+        let fixedSizeMetrics = testable.filter { !content.isSequential($0.id) }
+        let perVideoMetrics = fixedSizeMetrics.filter { !distributionMetricIDs.contains($0.id) }
+        let scoredSets = fixedSizeMetrics.filter { metric in
             variants.count { aggregates.set($0.id, metric.id)?.sampleScores != nil } > 1
         }
-        let joint = ofVideos + scoredSets
-        let awaited = Self.questions(of: content.stopping)
+        let jointMetrics = perVideoMetrics + scoredSets
+        let awaited = Self.testKeys(of: content.stopping)
 
         // A run that stops early needs its share before all metrics have values.
         let sequential = content.metrics.count { content.isSequential($0.id) && $0.unavailable == nil }
 
-        let compound = design.compoundContrasts
-        let pairs = variants.count * (variants.count - 1) / 2
+        let compoundContrasts = design.compoundContrasts
+        let pairCount = variants.count * (variants.count - 1) / 2
         let counts: [Part: Int] = [
-            .scores: min(1, joint.count),
-            .categories: content.testSet.categories.count > 1 ? min(1, ofVideos.count) : 0,
-            .distributions: (fixed.count - joint.count) * (pairs + compound.count),
+            .scores: min(1, jointMetrics.count),
+            .categories: content.testSet.categories.count > 1 ? min(1, perVideoMetrics.count) : 0,
+            .distributions: (fixedSizeMetrics.count - jointMetrics.count)
+                * (pairCount + compoundContrasts.count),
             .awaited: awaited.count,
-            .sequential: sequential * pairs - awaited.count,
+            .sequential: sequential * pairCount - awaited.count,
         ].filter { $0.value > 0 }
         let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.testSetCount)
         shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
 
-        let intervals = content.testSetCount * scoredSets.count * (pairs + compound.count)
-        equivalenceShare = Part.distributions.weight / Double(max(1, intervals))
+        let intervalCount = content.testSetCount * scoredSets.count * (pairCount + compoundContrasts.count)
+        equivalenceShare = Part.distributions.weight / Double(max(1, intervalCount))
 
-        let scores = joint.map { metric in
+        let scores = jointMetrics.map { metric in
             variants.map {
                 aggregates.set($0.id, metric.id)?.sampleScores?.scores ?? aggregates.all($0.id, metric.id)
             }
         }
         let rows = VideoRows(scores.flatMap(\.self), groups: content.sampleGroups)
-        let contrasts = compound.map { MaxTTest.Contrast($0, positions) }
+        let contrasts = compoundContrasts.map { MaxTTest.Contrast($0, positions) }
         maxT = MaxTTest(
-            zip(joint, scores).map {
+            zip(jointMetrics, scores).map {
                 .init(columns: $1.map(rows.values), contrasts: contrasts, isRate: $0.isRate == true)
             },
             clusters: rows.clusters, level: Comparison.level * shares[.scores, default: 1])
 
-        tables = joint.map(\.id)
+        jointMetricIDs = jointMetrics.map(\.id)
         samplesNeeded = Self.samplesNeeded(for: design, testSetCount: content.testSetCount)
         self.content = content
         self.aggregates = aggregates
@@ -123,11 +133,11 @@ package final class Evidence: Sendable {
         allowed = content.allowed ?? Allowances()
     }
 
-    private static func questions(of rule: StoppingRule?) -> Set<Question> {
+    private static func testKeys(of rule: StoppingRule?) -> Set<TestKey> {
         guard let rule else { return [] }
         let contrasts = rule.pairs.map { VariantContrast($0.variant, against: $0.baseline) }
         return Set(
-            contrasts.flatMap { contrast in rule.metrics.map { Question(contrast: contrast, metric: $0) } })
+            contrasts.flatMap { contrast in rule.metrics.map { TestKey(contrast: contrast, metric: $0) } })
     }
 
     package func test(of variant: String, against baseline: String, in metric: MetricInfo) -> Assessment? {
@@ -140,27 +150,29 @@ package final class Evidence: Sendable {
     /// - Returns: nil if its variants cannot be compared.
     func test(_ contrast: VariantContrast, in metric: MetricInfo) -> Assessment? {
         // A relative margin is that of the earlier variant, so that both directions get the same verdict.
-        if positions[contrast.variants[0]] ?? 0 < positions[contrast.baselines[0]] ?? 0 {
+        let variantPosition = positions[contrast.variants[0]] ?? 0
+        let baselinePosition = positions[contrast.baselines[0]] ?? 0
+        if variantPosition < baselinePosition {
             return test(contrast.reversed, in: metric)?.reversed
         }
-        let question = Question(contrast: contrast, metric: metric.id)
-        if let known = answers.withLock({ $0[question] }) { return known }
+        let key = TestKey(contrast: contrast, metric: metric.id)
+        if let known = cachedTests.withLock({ $0[key] }) { return known }
 
         // Verdicts on motion are “higher” and “lower”.
         let metric = metric.withNeutralMotion
         let confounds = search.confounds(of: contrast, in: metric)
         // Scores against different cuts of the reference videos are different quantities.
-        var answer = confounds.contains { $0.kind == .cut } ? nil : measure(contrast, in: metric)
-        answer = answer?.screened(by: confounds, in: metric, allowed: allowed) {
+        var result = confounds.contains { $0.kind == .cut } ? nil : measure(contrast, in: metric)
+        result = result?.screened(by: confounds, in: metric, allowed: allowed) {
             measure(contrast, in: metric, without: $0)
         }
-        if answer?.difference == 0,
+        if result?.difference == 0,
             zip(contrast.variants, contrast.baselines).allSatisfy(content.haveIdenticalVideos)
         {
-            answer?.isIdentical = true
+            result?.isIdentical = true
         }
-        answers.withLock { [answer] in $0[question] = .some(answer) }
-        return answer
+        cachedTests.withLock { [result] in $0[key] = .some(result) }
+        return result
     }
 
     /// Returns the test together with its uncorrected interval and p value, which take longer to compute than the verdict.
@@ -214,7 +226,7 @@ package final class Evidence: Sendable {
         else { return nil }
 
         var method = Assessment.Method(metric, content.margins, ClusterBootstrap())
-        guard let table = tables.firstIndex(of: metric.id) else {
+        guard let table = jointMetricIDs.firstIndex(of: metric.id) else {
             return measureAlone(contrast, in: metric, without: omitted)
         }
         let outcome = maxT.outcome(
@@ -272,8 +284,8 @@ package final class Evidence: Sendable {
     /// Returns the part of the error rate for a test that is outside the joint test.
     private func share(of contrast: VariantContrast, in metric: MetricInfo) -> Double {
         guard content.isSequential(metric.id) else { return shares[.distributions, default: 1] }
-        let questions = [contrast, contrast.reversed].map { Question(contrast: $0, metric: metric.id) }
-        return shares[awaited.isDisjoint(with: questions) ? .sequential : .awaited, default: 1]
+        let keys = [contrast, contrast.reversed].map { TestKey(contrast: $0, metric: metric.id) }
+        return shares[awaited.isDisjoint(with: keys) ? .sequential : .awaited, default: 1]
     }
 
     private func method(of contrast: VariantContrast, in metric: MetricInfo, _ sequence: SampleSequence?)

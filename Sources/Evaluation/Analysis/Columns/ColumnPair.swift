@@ -3,6 +3,9 @@ import Statistics
 /// The scores of a model and of a baseline in one metric. This type finds the ways in which they were computed differently, and
 /// measures their difference before any correction.
 ///
+/// A column is all values of one model in one metric. In a run that stops early, it also has a sequence: the order in which the
+/// samples were taken, which the sequential test has to follow.
+///
 /// The result depends on the two columns alone: not on other models, on which is named first, or on what a report calls the samples.
 package struct ColumnPair {
     let model: ScoreColumn
@@ -32,7 +35,7 @@ package struct ColumnPair {
         }
 
         var allConditions = paired.matches.map {
-            (sample: $0.model.video.sample, own: $0.model.conditions, other: $0.baseline.conditions)
+            (sample: $0.model.video.sample, model: $0.model.conditions, baseline: $0.baseline.conditions)
         }
         if model.scores.isEmpty {
             allConditions = model.videos.paired(with: baseline.videos).map {
@@ -40,7 +43,7 @@ package struct ColumnPair {
             }
         }
         let cases = allConditions.flatMap { pair in
-            pair.own.notableDifferences(from: pair.other).map {
+            pair.model.notableDifferences(from: pair.baseline).map {
                 Confound.Case(sample: pair.sample, difference: $0)
             }
         }
@@ -51,9 +54,9 @@ package struct ColumnPair {
     /// Returns the pair without some samples, or nil for a distribution metric, whose value needs all samples.
     func without(_ samples: Set<String>) -> ColumnPair? {
         guard model.set == nil else { return nil }
-        var rest = model
-        rest.scores.removeAll { samples.contains($0.video.sample) }
-        return ColumnPair(rest, baseline, margins: margins)
+        var reducedModel = model
+        reducedModel.scores.removeAll { samples.contains($0.video.sample) }
+        return ColumnPair(reducedModel, baseline, margins: margins)
     }
 
     /// The sequence that the test follows; nil for a test with a fixed number of samples.
@@ -62,13 +65,14 @@ package struct ColumnPair {
     /// Whether the sequential test follows the baseline's sequence. The test has to stop where its run did, and the run took
     /// the margin from one of the two models, so the test is made in the same direction.
     private var isSequenceOfBaseline: Bool {
-        guard let theirs = baseline.sequence else { return false }
+        guard let baselineSequence = baseline.sequence else { return false }
         guard let sequence = model.sequence else { return true }
-        guard sequence.order == theirs.order else {
-            return theirs.order.lexicographicallyPrecedes(sequence.order)
+        guard sequence.order == baselineSequence.order else {
+            return baselineSequence.order.lexicographicallyPrecedes(sequence.order)
         }
-        if sequence.baselines.contains(theirs.position) { return false }
-        return theirs.baselines.contains(sequence.position) || theirs.position > sequence.position
+        if sequence.baselines.contains(baselineSequence.position) { return false }
+        return baselineSequence.baselines.contains(sequence.position)
+            || baselineSequence.position > sequence.position
     }
 
     /// Measures the difference. It has a verdict once its family is corrected.
@@ -102,6 +106,8 @@ package struct ColumnPair {
             set.result.looks ?? [], against: baseline.set?.result.looks ?? [], in: sequence, method)
     }
 
+    /// How the metric itself differs between the two columns: in its version, or else in its weights. The same weights in int16
+    /// and in fp32 count as different only if the margin is so small that rounding could decide the verdict.
     private var differencesOfMetrics: [ConditionDifference] {
         let metric = model.metric
         let other = baseline.metric
@@ -111,9 +117,13 @@ package struct ColumnPair {
                     kind: .version, value: "\(metric.version)", baselineValue: "\(other.version)")
             ]
         }
-        guard let own = metric.identity, let theirs = other.identity, own != theirs else { return [] }
-        guard metric.identityInFloat32 == theirs || other.identityInFloat32 == own else {
-            return [ConditionDifference(kind: .weights, value: own, baselineValue: theirs)]
+        guard let modelIdentity = metric.identity, let baselineIdentity = other.identity,
+            modelIdentity != baselineIdentity
+        else { return [] }
+        guard metric.identityInFloat32 == baselineIdentity || other.identityInFloat32 == modelIdentity else {
+            return [
+                ConditionDifference(kind: .weights, value: modelIdentity, baselineValue: baselineIdentity)
+            ]
         }
         guard isMarginWithinRounding else { return [] }
         let isInt16 = metric.identityInFloat32 != nil
@@ -157,78 +167,5 @@ package struct ProtocolChange {
             let other = baseline.first { $0.name == name }?.value
             return value == other ? nil : ProtocolChange(name: name, value: value, baselineValue: other)
         }
-    }
-}
-
-/// The scores of two models, paired by sample and seed.
-package struct PairedScores {
-    /// The pairs of one sample, each with the variant's value and the baseline's.
-    package struct Cluster {
-        package var sample = ""
-        package var category: String
-        var pairs: [(value: Double, baseline: Double)]
-        /// The group of related samples, or nil if the sample is independent of all others.
-        var group: String?
-
-        package var differences: [Double] { pairs.map { $0.value - $0.baseline } }
-
-        package var means: SequentialTest.Pair {
-            let count = Double(pairs.count)
-            return SequentialTest.Pair(
-                value: pairs.reduce(0) { $0 + $1.value } / count,
-                baseline: pairs.reduce(0) { $0 + $1.baseline } / count)
-        }
-    }
-
-    private(set) var matches: [Match<ReportContent.Score>] = []
-    /// One cluster for each sample. Random draws depend on the order, so they are sorted by the samples' names in their own
-    /// runs.
-    package private(set) var clusters: [Cluster] = []
-
-    package init(
-        _ scores: [ReportContent.Score], _ others: [ReportContent.Score], groups: [String: String] = [:]
-    ) {
-        let baseline = Dictionary(grouping: others, by: Sample.init)
-        var ownNames: [String] = []
-        for score in scores.sorted(by: { $0.video < $1.video }) {
-            let video = score.video
-            let found = Match.all(of: score, among: baseline[Sample(score)] ?? [], seed: \.video.seed)
-                .sorted { $0.baseline.video < $1.baseline.video }
-            guard !found.isEmpty else { continue }
-            if video.sample != clusters.last?.sample {
-                clusters.append(
-                    Cluster(
-                        sample: video.sample, category: video.category, pairs: [], group: groups[video.sample]
-                    ))
-                ownNames.append(
-                    min(
-                        score.conditions.ownSample ?? video.sample,
-                        found[0].baseline.conditions.ownSample ?? video.sample))
-            }
-            clusters[clusters.count - 1].pairs += found.map { (score.value ?? 0, $0.baseline.value ?? 0) }
-            matches += found
-        }
-        guard ownNames != ownNames.sorted() else { return }
-        clusters = zip(ownNames, clusters).sorted { $0.0 < $1.0 }.map(\.1)
-    }
-
-    private struct Sample: Hashable {
-        let name: String
-        let category: String
-
-        init(_ score: ReportContent.Score) {
-            name = score.video.sample
-            category = score.video.category
-        }
-    }
-
-    var differences: [[Double]] { clusters.map(\.differences) }
-}
-
-extension [PairedScores.Cluster] {
-    /// The differences of each independent unit: a group of samples, or a sample that is in none.
-    var differencesByGroup: [[Double]] {
-        guard contains(where: { $0.group != nil }) else { return map(\.differences) }
-        return grouped { $0.group ?? $0.sample }.map { $0.flatMap(\.differences) }
     }
 }

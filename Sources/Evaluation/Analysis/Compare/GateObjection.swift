@@ -1,6 +1,9 @@
 import Statistics
 
-/// A regression that is found in the pixels, whichever metrics a run has. The gate passes no model with one, even if its scores are good.
+/// A reason why the regression gate (`compare --fail-if-worse`) does not pass a model, even if its scores are good.
+///
+/// Objections come from the pixels, whichever metrics a run has. The model either has a defect that its baseline lacks, such as
+/// blank frames, or it moves much less than the baseline.
 package struct GateObjection: Sendable, Encodable {
     /// The name in `--allow` of the one objection that is no defect.
     static let lessMotion = "motion"
@@ -24,15 +27,15 @@ package struct GateObjection: Sendable, Encodable {
     /// The least motion that the baseline must have, in 8-bit pixel values. Less is the noise of a video codec.
     private static let leastMotion = 0.25
 
-    /// The mean change of 8-bit pixel values from frame to frame, in the model (`own`) and in the baseline (`theirs`).
+    /// The mean change of 8-bit pixel values from frame to frame, in the model and in the baseline.
     private struct MotionLoss {
-        var own: Double
-        var theirs: Double
+        var modelMotion: Double
+        var baselineMotion: Double
 
         var text: String {
-            let values = [own, theirs].map { NumberFormat.fixed($0, decimals: 2) }
+            let values = [modelMotion, baselineMotion].map { NumberFormat.fixed($0, decimals: 2) }
             return
-                "changes \(NumberFormat.fixed(own / theirs, decimals: 0, scale: 100)) % as much between frames as the baseline "
+                "changes \(NumberFormat.fixed(modelMotion / baselineMotion, decimals: 0, scale: 100)) % as much between frames as the baseline "
                 + "(\(values[0]) instead of \(values[1]) of 255), so it has less motion or fewer artefacts"
         }
     }
@@ -46,9 +49,9 @@ package struct GateObjection: Sendable, Encodable {
     private static func matches(_ timelines: [ReportContent.Timeline], _ others: [ReportContent.Timeline])
         -> [Match<ReportContent.Timeline>]
     {
-        let theirs = Dictionary(grouping: others, by: \.video.sample)
+        let othersBySample = Dictionary(grouping: others, by: \.video.sample)
         return timelines.flatMap {
-            Match.all(of: $0, among: theirs[$0.video.sample] ?? [], seed: \.video.seed)
+            Match.all(of: $0, among: othersBySample[$0.video.sample] ?? [], seed: \.video.seed)
         }
     }
 
@@ -58,8 +61,8 @@ package struct GateObjection: Sendable, Encodable {
         let ids = zip(reports, [pair.variantID, pair.baseline]).map {
             $0.content.variant(called: $1)?.id ?? ""
         }
-        let ownTimelines = timelines(of: ids[0], in: reports[0].content)
-        guard !ownTimelines.isEmpty else { return nil }
+        let modelTimelines = timelines(of: ids[0], in: reports[0].content)
+        guard !modelTimelines.isEmpty else { return nil }
 
         func objection(_ kind: String, title: String, _ text: String) -> GateObjection {
             GateObjection(
@@ -69,10 +72,10 @@ package struct GateObjection: Sendable, Encodable {
         let survey = reports[0].aggregates.defects
         let confounds = survey.confounds(between: ids[0], ids[1], of: reports[1].aggregates.defects)
         var objections = confounds.compactMap { confound -> GateObjection? in
-            guard confound.suspect == .model, let limit = confound.kind.defect?.extentThatFailsGate,
-                !confound.touchesFewSamples || confound.largestExcess > Double(limit),
-                let found = survey.found(confound.kind, in: ids[0])
+            guard confound.suspect == .model, let extentLimit = confound.kind.defect?.extentThatFailsGate
             else { return nil }
+            let isSerious = !confound.touchesFewSamples || confound.largestExcess > Double(extentLimit)
+            guard isSerious, let found = survey.found(confound.kind, in: ids[0]) else { return nil }
             let samples = confound.samples.filter(found.samples.contains).sorted()
             let examples = samples.prefix(3).joined(separator: ", ") + (samples.count > 3 ? ", …" : "")
             let count = "\(confound.difference.videos ?? 0) of \(CountText.text(found.inspected, "video"))"
@@ -80,7 +83,8 @@ package struct GateObjection: Sendable, Encodable {
                 confound.kind.rawValue, title: found.title,
                 "has \(found.title) in \(count), unlike the baseline (\(examples))")
         }
-        if let loss = lossOfMotion(in: matches(ownTimelines, timelines(of: ids[1], in: reports[1].content))) {
+        if let loss = lossOfMotion(in: matches(modelTimelines, timelines(of: ids[1], in: reports[1].content)))
+        {
             objections.append(objection(lessMotion, title: "much less change between frames", loss.text))
         }
         return objections
@@ -91,15 +95,16 @@ package struct GateObjection: Sendable, Encodable {
             timeline?.motion.flatMap { Summary($0.values)?.mean }
         }
         let measured = matches.filter { motion($0.model) != nil && motion($0.baseline) != nil }
-        guard let own = Summary(measured.compactMap { motion($0.model) })?.mean,
-            let theirs = Summary(measured.compactMap { motion($0.baseline) })?.mean, theirs >= leastMotion,
-            own < lowMotion * theirs
+        guard let modelMotion = Summary(measured.compactMap { motion($0.model) })?.mean,
+            let baselineMotion = Summary(measured.compactMap { motion($0.baseline) })?.mean,
+            baselineMotion >= leastMotion,
+            modelMotion < lowMotion * baselineMotion
         else { return nil }
         let differences = measured.grouped(by: \.model.video.sample).map { sample in
             sample.map { (motion($0.model) ?? 0) - (motion($0.baseline) ?? 0) }
         }
         let pValue = PairedPermutationTest().outcome(ofDifferences: differences)?.pValue ?? 1
-        guard pValue < Comparison.level || own < veryLowMotion * theirs else { return nil }
-        return MotionLoss(own: own, theirs: theirs)
+        guard pValue < Comparison.level || modelMotion < veryLowMotion * baselineMotion else { return nil }
+        return MotionLoss(modelMotion: modelMotion, baselineMotion: baselineMotion)
     }
 }

@@ -13,7 +13,7 @@ struct PageTests: Sendable {
 
     private let ids: VariantContrast
     private let sharedReport: Report?
-    private let ofPair: Deferred<Evidence>
+    private let evidenceOfPair: Deferred<Evidence>
 
     /// The ids of the two models in that evidence. Their own ids cannot serve, because two runs often use the same id.
     private static let roles = VariantContrast("model", against: "baseline")
@@ -27,7 +27,7 @@ struct PageTests: Sendable {
     ) {
         ids = VariantContrast(model.variant.id, against: baseline.variant.id)
         sharedReport = shared
-        ofPair = Deferred {
+        evidenceOfPair = Deferred {
             let first = model.report.content
             var content = ReportContent(
                 title: first.title, testSet: first.testSet, variants: [], metrics: metrics, scores: [],
@@ -51,7 +51,7 @@ struct PageTests: Sendable {
         if let shared = sharedReport?.ranking?.evidence, shared.test(ids, in: metric) != nil {
             return (shared, ids)
         }
-        return (ofPair.value, Self.roles)
+        return (evidenceOfPair.value, Self.roles)
     }
 
     func test(in metric: MetricInfo) -> Assessment? {

@@ -39,14 +39,15 @@ extension RegressionGate {
             $0.text + ($0.isAllowed ? " This is allowed." : " --allow \($0.kind) accepts that.")
         }
         // The doubts say why a verdict is withheld.
-        let open = checks.filter { $0.reason != obstacle && $0.assessment?.isWithheld != true }.grouped {
-            [$0.reason, $0.samplesNeeded.map(String.init)]
-        }.map { alike in
-            let estimate = alike[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""
-            return
-                "\(Phrase.names(alike.map(\.metric).uniqued()).withCapital): \(alike[0].reason ?? "")\(estimate)."
-        }
-        let others: [String?] = [
+        let reasonsForUndecided = checks.filter { $0.reason != obstacle && $0.assessment?.isWithheld != true }
+            .grouped {
+                [$0.reason, $0.samplesNeeded.map(String.init)]
+            }.map { sameReason in
+                let estimate = sameReason[0].samplesNeeded.map { " (about \($0) samples needed)" } ?? ""
+                return
+                    "\(Phrase.names(sameReason.map(\.metric).uniqued()).withCapital): \(sameReason[0].reason ?? "")\(estimate)."
+            }
+        let skippedAndCorrections: [String?] = [
             unchecked.isEmpty
                 ? nil : "Not checked, because neither direction is better: \(Phrase.names(unchecked)).",
             unnamed.isEmpty ? nil : "Checked only if --metrics names them: \(Phrase.names(unnamed)).",
@@ -58,16 +59,17 @@ extension RegressionGate {
                 : "Not checked for blank or frozen videos, because the experiment has no events: \(Phrase.quoted(uninspected)).",
             extraSamples, correction,
         ]
-        return flaws + comparison.doubts + open + comparison.groupingNotes + others.compactMap(\.self)
+        return flaws + comparison.doubts + reasonsForUndecided + comparison.groupingNotes
+            + skippedAndCorrections.compactMap(\.self)
     }
 
     private var extraSamples: String? {
         let scoredSamples = comparison.run.content.scoredSamples
-        let theirs = comparison.baselineRun.content.scoredSamples
+        let baselineSamples = comparison.baselineRun.content.scoredSamples
         let extra = comparison.pairs.map { pair in
             let model = comparison.run.content.variant(called: pair.variantID)?.id ?? ""
             let baseline = comparison.baselineRun.content.variant(called: pair.baseline)?.id ?? ""
-            return scoredSamples[model]?.subtracting(theirs[baseline] ?? []).count ?? 0
+            return scoredSamples[model]?.subtracting(baselineSamples[baseline] ?? []).count ?? 0
         }
         guard let most = extra.max(), most > 0, comparison.columns.allSatisfy({ $0.sequence == nil }) else {
             return nil

@@ -3,6 +3,10 @@ import Statistics
 
 /// Decides whether a model may replace its baseline: in every metric, it has to be shown no worse than the margin.
 ///
+/// This is `compare --fail-if-worse`. The margin is the largest loss that is tolerated. The gate makes one check for each
+/// metric and pair of models, and its outcome is that of the worst check. Defects in the videos, such as blank frames, prevent
+/// a pass.
+///
 /// A check fails if the verdict of a report is “worse”. The gate passes only if every check passes, so passing needs no
 /// correction for multiple tests.
 package struct RegressionGate: Sendable {
@@ -90,12 +94,12 @@ package struct RegressionGate: Sendable {
         checks = compared + incomparable
         for index in checks.indices where obstacle != nil { checks[index].obstacle = obstacle }
         for pair in comparison.pairs {
-            let found = GateObjection.all(of: pair, in: comparison)
-            defects += found ?? []
+            let objections = GateObjection.all(of: pair, in: comparison)
+            defects += objections ?? []
             for index in checks.indices where checks[index].pair == pair {
-                checks[index].defects = (found ?? []).filter { !$0.isAllowed }.map(\.title)
+                checks[index].defects = (objections ?? []).filter { !$0.isAllowed }.map(\.title)
             }
-            if found == nil { uninspected.append(pair.variantID) }
+            if objections == nil { uninspected.append(pair.variantID) }
         }
         for index in checks.indices { checks[index].decide() }
     }
@@ -124,9 +128,9 @@ package struct RegressionGate: Sendable {
 
     /// About how many samples would decide all undecided checks; nil if more samples would not help.
     package var samplesNeeded: Int? {
-        let open = checks.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
-        return outcome == .undecided && !open.contains(nil) && blockingDefects.isEmpty
-            ? open.compactMap(\.self).max() : nil
+        let estimates = checks.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
+        guard outcome == .undecided, !estimates.contains(nil), blockingDefects.isEmpty else { return nil }
+        return estimates.compactMap(\.self).max()
     }
 
     /// The fewest samples behind a check.
@@ -143,11 +147,12 @@ extension RegressionGate.Check {
         self.init(
             metric: metric, pair: pair, assessment: finding?.assessment,
             uncorrected: finding?.uncorrected ?? [], differences: columns?.differences ?? [])
-        let open = differences.filter { !comparison.allowed.contains($0.kind) }.map(\.kind)
-        let advice = "--allow \(open.map(\.rawValue).joined(separator: ",")) accepts that"
+        let unallowedKinds = differences.filter { !comparison.allowed.contains($0.kind) }.map(\.kind)
+        let advice = "--allow \(unallowedKinds.map(\.rawValue).joined(separator: ",")) accepts that"
         guard let assessment else {
             let gap = comparison.gaps.first { $0.metric == metric.id }?.reason
-            let canBeAllowed = gap != nil && !open.isEmpty && !open.contains(where: \.isOfReferences)
+            let canBeAllowed =
+                gap != nil && !unallowedKinds.isEmpty && !unallowedKinds.contains(where: \.isOfReferences)
             let unpaired =
                 comparison.differsInAllSeeds(pair)
                 ? "\(RunComparison.otherSeeds); \(RunComparison.otherSeedsAdvice)"
@@ -176,12 +181,13 @@ extension RegressionGate.Check {
     /// Sets the outcome and, if it stays undecided, the reason and the number of samples needed.
     fileprivate mutating func decide() {
         reason = obstacle
-        guard let assessment, let plain = uncorrected.first, obstacle == nil else { return }
+        guard let assessment, let uncorrectedTest = uncorrected.first, obstacle == nil else { return }
         // The direction of dynamic degree counts here, although a report only calls it lower.
         let isWorse = assessment.verdict == .worse || assessment.verdict == .lower
         let isNoWorse = !isWorse && uncorrected.allSatisfy(\.isNoWorseThanMargin)
         // A sequential interval is wide, and often still reaches into the margin for a model that all samples would pass.
-        if isWorse, assessment.method != .confidenceSequence || assessment.isWorseThanMargin {
+        let isLossConclusive = assessment.method != .confidenceSequence || assessment.isWorseThanMargin
+        if isWorse, isLossConclusive {
             outcome = .failed
         } else if assessment.isWithheld {
             reason = assessment.notTested?.text
@@ -192,21 +198,24 @@ extension RegressionGate.Check {
         } else if let shortfall = assessment.notTested {
             reason = shortfall.text
             guard shortfall.reason != .disagreement else { return }
-            samplesNeeded = [samples.flatMap(plain.samplesForDecision), shortfall.needed].compactMap(\.self)
+            samplesNeeded = [samples.flatMap(uncorrectedTest.samplesForDecision), shortfall.needed]
+                .compactMap(\.self)
                 .max()
         } else if isNoWorse, !defects.isEmpty {
             reason =
                 "no worse than the margin, but that does not count with \(Phrase.list(defects))"
         } else if isNoWorse {
             outcome = .passed
-        } else if plain.lead < 0, !plain.isNoWorseThanMargin, assessment.method != .confidenceSequence {
+        } else if uncorrectedTest.lead < 0, !uncorrectedTest.isNoWorseThanMargin,
+            assessment.method != .confidenceSequence
+        {
             reason = "worse, but not significantly after the correction for multiple tests"
             samplesNeeded = samples.map { $0 + $0 / 2 }
-        } else if plain.isIntervalNoWorse, let kernel = plain.kernel {
+        } else if uncorrectedTest.isIntervalNoWorse, let kernel = uncorrectedTest.kernel {
             reason = "\(kernel.name) does not confirm the value, which is biased in small sets"
         } else {
             reason = "the interval reaches beyond the margin"
-            samplesNeeded = samples.flatMap((uncorrected.last ?? plain).samplesForDecision)
+            samplesNeeded = samples.flatMap((uncorrected.last ?? uncorrectedTest).samplesForDecision)
         }
     }
 
@@ -248,10 +257,12 @@ extension RegressionGate.Check {
         guard let order = sequence?.order else {
             return missing.count
         }
-        // Samples after the end of the test were never needed. Each gap before it has moved that end by a sample.
+        // A run that stops early takes its samples in `order`, and tests only at certain sample counts. Find the last sample
+        // that the test has used, skipping the missing ones. Only videos up to the next such count were needed.
         let gaps = Set(missing.map(\.sample))
-        let end = order.indices.filter { !gaps.contains(order[$0]) }.prefix(samples).last ?? -1
-        let needed = Set(order.prefix(SequentialTest.sampleCounts(upTo: order.count).first { $0 > end } ?? 0))
+        let lastUsedIndex = order.indices.filter { !gaps.contains(order[$0]) }.prefix(samples).last ?? -1
+        let needed = Set(
+            order.prefix(SequentialTest.sampleCounts(upTo: order.count).first { $0 > lastUsedIndex } ?? 0))
         return missing.count { needed.contains($0.sample) }
     }
 }
@@ -281,10 +292,11 @@ extension Assessment {
     /// is beyond the margin. That gives about an even chance of a decision.
     func samplesForDecision(from samples: Int) -> Int? {
         guard let gain, let interval else { return nil }
-        let reach = gain.estimate - gain.lowest
+        let distanceToWorseEnd = gain.estimate - gain.lowest
         let ratio =
             gain.estimate > -margin
-            ? reach / (gain.estimate + margin) : (interval.upper - interval.lower - reach) / -gain.estimate
+            ? distanceToWorseEnd / (gain.estimate + margin)
+            : (interval.upper - interval.lower - distanceToWorseEnd) / -gain.estimate
         let needed = (Double(samples) * ratio * ratio).rounded(.up)
         return needed < Double(Limits.videos) ? max(samples + 1, Int(needed)) : nil
     }

@@ -1,6 +1,12 @@
 import Statistics
 
 /// Compares two runs of one test set video by video, on the same samples and seeds.
+///
+/// The initialiser does all the work:
+/// 1. It pairs each model of the first run with a baseline in the second, and sets aside pairs that share no protocol
+///   (`apart`).
+/// 2. It finds the metrics that cannot be compared, for example because their weights differ (`gaps`).
+/// 3. It tests every pair in every other metric (`findings`), and explains the verdicts that are withheld (`doubts`).
 package final class RunComparison: Sendable {
     /// The titles of a model in the first run and of its baseline in the second.
     package struct Pair: Sendable, Equatable {
@@ -8,7 +14,8 @@ package final class RunComparison: Sendable {
         package var baseline: String
 
         package init(variantID: String, baseline: String) {
-            (self.variantID, self.baseline) = (variantID, baseline)
+            self.variantID = variantID
+            self.baseline = baseline
         }
     }
 
@@ -72,7 +79,8 @@ package final class RunComparison: Sendable {
     )
         throws
     {
-        let (one, other) = (run.content, baseline.content)
+        let one = run.content
+        let other = baseline.content
         guard one.testSet.id == other.testSet.id else {
             throw ReportError.incomparable(
                 what: "the two experiments", expected: "one test set",
@@ -85,7 +93,8 @@ package final class RunComparison: Sendable {
                 found: "versions \(one.testSet.version) and \(other.testSet.version)",
                 advice: "Their samples differ; repeat one of the experiments.")
         }
-        (self.run, baselineRun) = (run, baseline)
+        self.run = run
+        baselineRun = baseline
         func variant(_ name: String, _ content: ReportContent) throws -> Variant {
             guard let variant = content.variant(called: name) else {
                 throw ReportError.unknown(
@@ -109,20 +118,21 @@ package final class RunComparison: Sendable {
         self.margins = margins
         let allowed = allowed ?? one.allowed ?? Allowances()
         self.allowed = allowed
-        var (works, apart): ([PairedWork], [Apart]) = ([], [])
+        var comparers: [ModelPairComparer] = []
+        var apart: [Apart] = []
         let changes = ProtocolChange.all(one.testSet.protocolSettings, other.testSet.protocolSettings)
         for (variant, partner) in candidates {
             if !variant.sharesProtocol(with: partner) {
                 let reason = "\(variant.protocolText) here, \(partner.protocolText) there"
                 apart.append(Apart(variantID: variant.title, baseline: partner.title, reason: reason))
             } else {
-                works.append(
-                    PairedWork(
+                comparers.append(
+                    ModelPairComparer(
                         run: run, variant: variant, baselineRun: baseline, baseline: partner, margins: margins
                     ))
             }
         }
-        guard !works.isEmpty else {
+        guard !comparers.isEmpty else {
             let hasOtherModels = [one, other].contains { $0.variants.count(where: \.competes) > 1 }
             throw ReportError.incomparable(
                 what: "the models of the two experiments", expected: "the same protocol",
@@ -135,47 +145,51 @@ package final class RunComparison: Sendable {
                     : "Repeat one of the experiments with the other's settings.")
         }
         self.apart = apart
-        pairs = works.map(\.pair)
-        let paired = works.flatMap { work in
-            one.metrics.compactMap { work.columns(in: $0.id).map { (work: work, columns: $0) } }
+        pairs = comparers.map(\.pair)
+        let paired = comparers.flatMap { comparer in
+            one.metrics.compactMap { comparer.columns(in: $0.id).map { (comparer: comparer, columns: $0) } }
         }
         columns = paired.map {
             PairedColumns(
-                pair: $0.work.pair, metric: $0.columns.model.metric,
+                pair: $0.comparer.pair, metric: $0.columns.model.metric,
                 differences: $0.columns.confounds.map(\.difference),
                 sequence: $0.columns.sequence)
         }
         gaps = Self.gaps(one, other, columns, allowed)
-        let missing = Set(gaps.map(\.metric))
-        let metrics = one.metrics.filter { !missing.contains($0.id) }
+        let metricsWithGaps = Set(gaps.map(\.metric))
+        let metrics = one.metrics.filter { !metricsWithGaps.contains($0.id) }
         var findings: [PairedFinding] = []
         var doubts: [Doubt.Entry] = []
-        for work in works {
+        for comparer in comparers {
             let tests = PageTests(
-                .init(report: run, variant: work.variant),
-                against: .init(report: baseline, variant: work.baseline),
+                .init(report: run, variant: comparer.variant),
+                against: .init(report: baseline, variant: comparer.baseline),
                 in: shared, metrics: metrics, margins: margins, allowed: allowed,
-                families: works.count * one.testSetCount)
+                families: comparers.count * one.testSetCount)
             for entry in paired
-            where entry.work.pair == work.pair && !missing.contains(entry.columns.model.metric.id) {
-                let found = work.findings(entry.columns, tests, allowed: allowed)
+            where entry.comparer.pair == comparer.pair
+                && !metricsWithGaps.contains(entry.columns.model.metric.id)
+            {
+                let found = comparer.findings(entry.columns, tests, allowed: allowed)
                 findings += found
                 doubts +=
                     found.first.map {
-                        work.doubts(about: $0, in: entry.columns.model.metric, allowed: allowed)
+                        comparer.doubts(about: $0, in: entry.columns.model.metric, allowed: allowed)
                     } ?? []
             }
         }
         self.findings = findings
         self.doubts = doubts.notes(for: .user).texts
-        let doubted = doubts.compactMap { ProtocolChange.settings[$0.doubt.kind]?.rawValue }
-        notices = Self.notices(one, other, changes.filter { !doubted.contains($0.name) })
-        let lacking = missing.union(findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
+        let settingsWithDoubts = doubts.compactMap { ProtocolChange.settings[$0.doubt.kind]?.rawValue }
+        notices = Self.notices(one, other, changes.filter { !settingsWithDoubts.contains($0.name) })
+        let metricsWithoutVerdict = metricsWithGaps.union(
+            findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
+        let hasStoppedEarly = columns.contains { $0.sequence != nil }
+        let lacksDimension = VBenchTotals.dimensions.contains { metricsWithoutVerdict.contains($0.metric) }
         totals =
-            columns.contains { $0.sequence != nil }
-                || VBenchTotals.dimensions.contains { lacking.contains($0.metric) }
+            hasStoppedEarly || lacksDimension
             ? []
-            : works.flatMap {
+            : comparers.flatMap {
                 VBenchTotals.differences($0.variant, run.aggregates, to: $0.baseline, baseline.aggregates)
             }
     }
@@ -207,9 +221,9 @@ extension RunComparison {
             return content.scores.filter { $0.video.variantID == id && $0.status == .scored }
                 .reduce(into: [:]) { $0[$1.video.sample, default: []].insert($1.video.seed) }
         }
-        let theirs = seeds(of: pair.baseline, in: baselineRun.content)
+        let baselineSeeds = seeds(of: pair.baseline, in: baselineRun.content)
         let common = seeds(of: pair.variantID, in: run.content).compactMap { sample, sampleSeeds in
-            theirs[sample].map { (sampleSeeds, $0) }
+            baselineSeeds[sample].map { (sampleSeeds, $0) }
         }
         // A video without a seed is paired with every seed.
         return !common.isEmpty && common.allSatisfy { $0.isDisjoint(with: $1) && !$0.union($1).contains(nil) }
@@ -331,7 +345,7 @@ extension PairedFinding: Encodable {
 }
 
 /// Computes the findings and doubts for one model and its baseline.
-private struct PairedWork {
+private struct ModelPairComparer {
     let run: Report
     let variant: Variant
     let baselineRun: Report
@@ -363,20 +377,23 @@ private struct PairedWork {
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
-        func alone(_ pair: ColumnPair?) -> Assessment? {
+        func testAlone(_ pair: ColumnPair?) -> Assessment? {
             pair?.assessment(Assessment.Method(metric, margins, run.bootstrap)).map {
                 Assessment.corrected([$0])[0]
             }
         }
-        guard let test = tests.test(in: metric), let uncorrected = alone(columns) else { return [] }
+        guard let test = tests.test(in: metric), let uncorrected = testAlone(columns) else { return [] }
         let clusters = columns.paired.clusters
         var overall = finding(test.completed(by: uncorrected), nil, clusters)
         overall.extremes = PairedExtremes(clusters)
         overall.confounds = tests.confounds(in: metric)
-        let touched = overall.confounds.filter { $0.touchesFewSamples && !allowed.contains($0.kind) }.flatMap(
+        let confoundedSamples = overall.confounds.filter {
+            $0.touchesFewSamples && !allowed.contains($0.kind)
+        }.flatMap(
             \.samples)
-        let rest = touched.isEmpty ? nil : alone(columns.without(Set(touched)))
-        overall.uncorrected = [uncorrected, rest].compactMap(\.self)
+        let testWithoutConfounded =
+            confoundedSamples.isEmpty ? nil : testAlone(columns.without(Set(confoundedSamples)))
+        overall.uncorrected = [uncorrected, testWithoutConfounded].compactMap(\.self)
 
         // The tests of a report know one version and one set of weights for each metric.
         let ofMetric = columns.confounds.filter { $0.kind == .version || $0.kind == .weights }

@@ -1,4 +1,6 @@
 /// The comparison of two runs, or of two sweeps test set by test set, with one outcome for all.
+///
+/// A sweep has one run for each test set. The gate is the `RegressionGate` of `compare --fail-if-worse`.
 package struct TestSetComparisons: Sendable {
     /// The comparison of one test set.
     package struct Part: Sendable {
@@ -66,11 +68,11 @@ package struct TestSetComparisons: Sendable {
 
     /// About how many samples in each test set would decide an undecided gate; nil if more samples would not help.
     private var samplesNeeded: Int? {
-        let open = gates.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
-        guard outcome == .undecided, !open.contains(nil), !gaps.contains(where: \.isRequired) else {
+        let estimates = gates.filter { $0.outcome == .undecided }.map(\.samplesNeeded)
+        guard outcome == .undecided, !estimates.contains(nil), !gaps.contains(where: \.isRequired) else {
             return nil
         }
-        return open.compactMap(\.self).max()
+        return estimates.compactMap(\.self).max()
     }
 
     /// The gate's outcome over all test sets; nil without a gate, and for two single runs.

@@ -2,8 +2,11 @@ import Statistics
 
 /// A difference between two variants that may explain their difference in a metric, with the samples that it touches.
 ///
-/// `screened(by:allowed:retest:)` is the one rule that withholds verdicts. Pages, tables, bold values, result files, early stopping
-/// and the regression gate all get their verdicts through it.
+/// For example, a model with a higher frame rate changes less between frames, and so seems to flicker less. The variant with
+/// the questionable property is called the suspect.
+///
+/// `Assessment.screened(by:in:allowed:retest:)`, at the end of this file, is the one rule that withholds verdicts. Pages,
+/// tables, bold values, result files, early stopping and the regression gate all get their verdicts through it.
 package struct Confound: Sendable, Hashable {
     package enum Side: Sendable { case model, baseline }
 
@@ -61,13 +64,16 @@ extension Confound {
         let kind = cases[0].difference.kind
         let bySuspect = Dictionary(grouping: cases, by: \.difference.suspect)
         var example = cases[0]
-        // A video either has a defect or lacks it, and equally good models have such videos on different samples.
+        // Two equally good models both have some defective videos, but on different samples. A defect therefore counts only if
+        // one side has it more often than the other, by more than chance (about the square root of the smaller count).
         if let defect = kind.defect {
             let sides = [bySuspect[.model] ?? [], bySuspect[.baseline] ?? []].sorted { $0.count > $1.count }
-            let excused = Double(sides[1].count)
+            let smallerCount = Double(sides[1].count)
             // A defect that sound videos can seem to have needs clearer evidence.
             let tolerance: Double = defect.mention == .ifCommon ? 2 : 1
-            guard Double(sides[0].count) > excused + tolerance * excused.squareRoot() else { return nil }
+            guard Double(sides[0].count) > smallerCount + tolerance * smallerCount.squareRoot() else {
+                return nil
+            }
             example = sides[0][0]
         }
         self.init(example.difference)
@@ -125,8 +131,9 @@ struct ConfoundedPair: Sendable {
         variant = pair.variants[0]
         baseline = pair.baselines[0]
         self.confounds = confounds
-        let open = confounds.filter { !$0.touchesFewSamples && !allowed.contains($0.kind) }.map(\.kind)
-        withholding = Set(test == nil ? open : test?.notTested?.causes ?? [])
+        let widespreadKinds = confounds.filter { !$0.touchesFewSamples && !allowed.contains($0.kind) }.map(
+            \.kind)
+        withholding = Set(test == nil ? widespreadKinds : test?.notTested?.causes ?? [])
         shortage = test?.notTested?.lackOfSamples
     }
 
@@ -155,17 +162,19 @@ extension Assessment {
         retest: (Set<String>) -> Assessment?
     ) -> Assessment {
         guard !confounds.isEmpty else { return self }
-        var open = confounds.filter { !allowed.contains($0.kind) && isExplained(by: $0, in: metric) }
+        var explaining = confounds.filter { !allowed.contains($0.kind) && isExplained(by: $0, in: metric) }
 
-        let few = open.filter(\.touchesFewSamples)
-        if !few.isEmpty, let other = retest(Set(few.flatMap(\.samples))), isConfirmed(by: other) {
-            open.removeAll(where: \.touchesFewSamples)
+        let inFewSamples = explaining.filter(\.touchesFewSamples)
+        if !inFewSamples.isEmpty, let other = retest(Set(inFewSamples.flatMap(\.samples))),
+            isConfirmed(by: other)
+        {
+            explaining.removeAll(where: \.touchesFewSamples)
         }
 
         var result = self
-        let listed = confounds.filter { $0.isAlwaysListed || open.contains($0) }.map(\.difference)
+        let listed = confounds.filter { $0.isAlwaysListed || explaining.contains($0) }.map(\.difference)
         result.differences = listed.isEmpty ? nil : listed.uniqued(by: \.kind)
-        if !open.isEmpty { result.withhold(because: open.map(\.kind).uniqued()) }
+        if !explaining.isEmpty { result.withhold(because: explaining.map(\.kind).uniqued()) }
         return result
     }
 
@@ -185,13 +194,13 @@ extension Assessment {
 
     /// Whether the result holds on fewer samples. They may be too few for the same verdict, so only the sizes are compared.
     private func isConfirmed(by other: Assessment) -> Bool {
-        let whole = kernel?.difference ?? difference
-        let rest = other.kernel?.difference ?? other.difference
+        let onAllSamples = kernel?.difference ?? difference
+        let onRemainingSamples = other.kernel?.difference ?? other.difference
         if verdict == .equivalent {
-            return kernel == nil ? abs(rest) <= margin : other.verdict == .equivalent
+            return kernel == nil ? abs(onRemainingSamples) <= margin : other.verdict == .equivalent
         }
         // Even without a verdict the order of the means has to hold, because tables print the best one in bold.
-        guard verdict.isDifference else { return whole * rest >= 0 }
-        return whole * rest > 0 && 2 * abs(rest) > abs(whole)
+        guard verdict.isDifference else { return onAllSamples * onRemainingSamples >= 0 }
+        return onAllSamples * onRemainingSamples > 0 && 2 * abs(onRemainingSamples) > abs(onAllSamples)
     }
 }

@@ -1,6 +1,9 @@
 import Synchronization
 
 /// Finds the confounds between the variants of one report.
+///
+/// A confound is a difference other than quality that may explain a result. It comes from the conditions of scoring, such as
+/// another frame size, or from a defect, such as frozen frames. A difference that the user has swept on purpose is no confound.
 final class ConfoundSearch: Sendable {
     private let content: ReportContent
     private let aggregates: Aggregates
@@ -9,8 +12,8 @@ final class ConfoundSearch: Sendable {
     /// Maps a metric id and a variant id to the first variant that was scored in the same way. In most reports all variants are
     /// scored alike, and then no videos have to be paired.
     private let representatives = Mutex<[String: [String: String]]>([:])
-    private let ofScoring = Mutex<[[String]: [Confound]]>([:])
-    private let ofDefects = Mutex<[[String]: [Confound]]>([:])
+    private let scoringCache = Mutex<[[String]: [Confound]]>([:])
+    private let defectCache = Mutex<[[String]: [Confound]]>([:])
 
     /// With more variants than this, each is checked only against the best one and one variant of each of the largest groups.
     private static let mostPairedVariants = 45
@@ -28,20 +31,21 @@ final class ConfoundSearch: Sendable {
     }
 
     private func confounds(between variant: String, _ baseline: String, in metric: MetricInfo) -> [Confound] {
-        let defects = ofDefects.remembered([variant, baseline]) {
+        let defects = defectCache.remembered([variant, baseline]) {
             aggregates.defects.confounds(between: variant, baseline, of: aggregates.defects)
         }
         let all = scoringConfounds(between: variant, baseline, in: metric) + defects
-        guard !all.isEmpty, let own = intentions.variant(variant), let other = intentions.variant(baseline)
+        guard !all.isEmpty, let modelSide = intentions.variant(variant),
+            let other = intentions.variant(baseline)
         else { return [] }
 
         // Bars and panels make a frame larger, but not its picture.
         let padded = Set(all.filter { $0.kind == .bars || $0.kind == .panels }.flatMap(\.samples))
-        let isOneRun = content.source(of: own, metric)?.run == content.source(of: other, metric)?.run
+        let isOneRun = content.source(of: modelSide, metric)?.run == content.source(of: other, metric)?.run
         return all.compactMap { confound in
             let isPadding = confound.kind == .size && !padded.isEmpty && confound.samples.isSubset(of: padded)
             guard confound.difference.effect(on: metric) != .none, !isPadding,
-                !intentions.intend(confound.difference, between: own, other, inOneRun: isOneRun)
+                !intentions.intend(confound.difference, between: modelSide, other, inOneRun: isOneRun)
             else { return nil }
             return confound
         }
@@ -50,10 +54,12 @@ final class ConfoundSearch: Sendable {
     private func scoringConfounds(between variant: String, _ baseline: String, in metric: MetricInfo)
         -> [Confound]
     {
-        let alike = representatives(in: metric)
-        guard let own = alike[variant], let other = alike[baseline], own != other else { return [] }
-        return ofScoring.remembered([metric.id, own, other]) {
-            ColumnPair(column(own, metric), column(other, metric)).confounds
+        let representativeOf = representatives(in: metric)
+        guard let modelSide = representativeOf[variant], let other = representativeOf[baseline],
+            modelSide != other
+        else { return [] }
+        return scoringCache.remembered([metric.id, modelSide, other]) {
+            ColumnPair(column(modelSide, metric), column(other, metric)).confounds
         }
     }
 
@@ -76,8 +82,10 @@ final class ConfoundSearch: Sendable {
     ///
     /// - Parameter best: is paired with all others, because its value may be printed in bold.
     func candidates(among variants: [String], best: String?, in metric: MetricInfo) -> [VariantContrast] {
-        let alike = representatives(in: metric)
-        let groups = variants.grouped { [alike[$0], aggregates.defects.signature(of: $0)] as [AnyHashable] }
+        let representativeOf = representatives(in: metric)
+        let groups = variants.grouped {
+            [representativeOf[$0], aggregates.defects.signature(of: $0)] as [AnyHashable]
+        }
         guard groups.count > 1 else { return [] }
 
         let groupOf = Dictionary(
@@ -134,14 +142,14 @@ struct Intentions: Sendable {
         default: return false
         }
 
-        // Whatever a setting does to the format of one model's videos is its effect. Between two models, and for finished videos,
-        // its values have to be those of the format.
+        // If a setting of one model is swept, any change of format counts as its intended effect. Between two models, and for
+        // finished videos, the setting must state the format: `frames` 16 and 24 account for lengths of 16 and 24 frames.
         let isOneModel = design.variant(variant.id)?.model == design.variant(baseline.id)?.model
         return swept.contains { setting in
             let isGiven = setting.model.origin?.isDescriptive != true
-            return isOneModel && isGiven
-                || Self.states(setting.model, difference)
-                    && Self.states(setting.baseline, difference.reversed)
+            if isOneModel && isGiven { return true }
+            return Self.states(setting.model, difference)
+                && Self.states(setting.baseline, difference.reversed)
         }
     }
 

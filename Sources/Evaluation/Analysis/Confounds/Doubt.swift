@@ -1,4 +1,8 @@
-/// A defect or a confound that readers have to be told of. A confound concerns one pair of variants in one metric.
+/// A warning about a result, with advice. `Doubt+Words.swift` turns it into sentences.
+///
+/// It is either about a defect of one variant's videos, such as blank frames, or about a confound: a difference between two
+/// variants, such as their frame rate, that may explain their difference in a metric. The suspect is the variant that has the
+/// defect or the questionable format.
 package struct Doubt: Sendable, Hashable {
     package enum Outcome: Sendable {
         /// A defect of few videos, which costs no verdict.
@@ -90,7 +94,8 @@ extension Doubt {
         shortage: Shortfall?, allowed: Allowances
     ) {
         let isWithheld = withholding.contains(confound.kind)
-        guard isWithheld || withholding.isEmpty && allowed.contains(confound.kind) else { return nil }
+        let isTestedOnRequest = withholding.isEmpty && allowed.contains(confound.kind)
+        guard isWithheld || isTestedOnRequest else { return nil }
         let isReversed = confound.suspect == .baseline
         let suspect = sides[isReversed ? 1 : 0]
         self.init(

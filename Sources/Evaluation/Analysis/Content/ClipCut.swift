@@ -1,6 +1,9 @@
 import Foundation
 
 /// How a variant's real videos were cut to reference clips. Scores against different cuts get no verdict.
+///
+/// Metrics such as FVD compare generated videos with real ones, so each real video is first cut to the length, size and speed
+/// of the generated videos: for example, 16 frames at stride 3, cropped to 256×256. The pace is the stride or frame rate.
 package struct ClipCut: Sendable, Hashable {
     /// How frames are taken from the real videos.
     package enum Pace: Sendable, Hashable {
@@ -28,13 +31,15 @@ package struct ClipCut: Sendable, Hashable {
     /// Whether the two cuts differ in a property that is known for both.
     package func conflicts(with other: ClipCut) -> Bool {
         func differ<Value: Equatable>(_ field: KeyPath<ClipCut, Value?>) -> Bool {
-            guard let own = self[keyPath: field], let theirs = other[keyPath: field] else { return false }
-            return own != theirs
+            guard let value = self[keyPath: field], let otherValue = other[keyPath: field] else {
+                return false
+            }
+            return value != otherValue
         }
         let knowsPaces = ![pace, other.pace].contains(.rates([]))
-        return knowsPaces && pace != other.pace || offset != other.offset || differ(\.frames)
-            || differ(\.width)
-            || differ(\.height) || differ(\.window)
+        let differsInPace = knowsPaces && pace != other.pace
+        let differsInTime = differsInPace || offset != other.offset || differ(\.frames)
+        return differsInTime || differ(\.width) || differ(\.height) || differ(\.window)
     }
 }
 

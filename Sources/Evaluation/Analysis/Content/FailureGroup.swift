@@ -29,21 +29,23 @@ package struct FailureGroup: Sendable, Equatable {
 
     /// Groups failures by variant, stage and reason, in the order of their first occurrence.
     package static func all(of failures: [ReportContent.Failure]) -> [FailureGroup] {
-        struct Line: Hashable {
+        struct ReasonAndVideos: Hashable {
             var reason: String
             var videos: [ReportContent.VideoKey]
         }
         func cause(_ failure: ReportContent.Failure) -> Reason {
             failure.cause.without(metric: failure.stage)
         }
+        // First group the failures within each stage. Then merge the stages that have the same reason and the same videos.
         let groups = failures.grouped { [$0.video.variantID, $0.stage] + cause($0).kind.parts }
-        let ofStages = groups.map { alike in
+        let groupsByStage = groups.map { similarFailures in
             (
-                first: alike[0],
-                line: Line(reason: text(of: alike.map(cause)), videos: alike.map(\.video))
+                first: similarFailures[0],
+                line: ReasonAndVideos(
+                    reason: text(of: similarFailures.map(cause)), videos: similarFailures.map(\.video))
             )
         }
-        return ofStages.grouped(by: \.line).map { stages in
+        return groupsByStage.grouped(by: \.line).map { stages in
             let (first, line) = stages[0]
             let isAlone = stages.count == 1 && line.videos.count == 1
             return FailureGroup(

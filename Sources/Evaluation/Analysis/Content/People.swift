@@ -29,8 +29,11 @@ extension ReportContent {
             }
 
             package init(variantID: String, value: Double, interval: Interval?, answers: Int, isBest: Bool) {
-                (self.variantID, self.value, self.interval) = (variantID, value, interval)
-                (self.answers, self.isBest) = (answers, isBest)
+                self.variantID = variantID
+                self.value = value
+                self.interval = interval
+                self.answers = answers
+                self.isBest = isBest
             }
         }
 
@@ -45,7 +48,9 @@ extension ReportContent {
             private enum CodingKeys: String, CodingKey { case variantID = "variant", other, answers }
 
             package init(variantID: String, other: String, answers: Int?) {
-                (self.variantID, self.other, self.answers) = (variantID, other, answers)
+                self.variantID = variantID
+                self.other = other
+                self.answers = answers
             }
         }
 
@@ -63,8 +68,11 @@ extension ReportContent {
             private enum CodingKeys: String, CodingKey { case metric, category, value, interval, videos }
 
             package init(metric: String, category: String?, value: Double, interval: Interval?, videos: Int) {
-                (self.metric, self.category, self.value) = (metric, category, value)
-                (self.interval, self.videos) = (interval, videos)
+                self.metric = metric
+                self.category = category
+                self.value = value
+                self.interval = interval
+                self.videos = videos
             }
         }
 
@@ -88,8 +96,12 @@ extension ReportContent {
                 agreementInterval: Interval?,
                 needs: [Need], correlations: [Correlation]
             ) {
-                (self.id, self.text, self.results, self.agreement) = (id, text, results, agreement)
-                (self.agreementInterval, self.needs) = (agreementInterval, needs)
+                self.id = id
+                self.text = text
+                self.results = results
+                self.agreement = agreement
+                self.agreementInterval = agreementInterval
+                self.needs = needs
                 self.correlations = correlations
             }
         }
@@ -101,7 +113,10 @@ extension ReportContent {
 
             private enum CodingKeys: String, CodingKey { case rater, reason }
 
-            package init(rater: String, reason: String) { (self.rater, self.reason) = (rater, reason) }
+            package init(rater: String, reason: String) {
+                self.rater = rater
+                self.reason = reason
+            }
         }
 
         public var form: Form
@@ -123,8 +138,13 @@ extension ReportContent {
             form: Form, raters: Int, answers: Int, samples: Int, questions: [Question], excluded: [Exclusion],
             rule: String
         ) {
-            (self.form, self.raters, self.answers, self.samples) = (form, raters, answers, samples)
-            (self.questions, self.excluded, self.rule) = (questions, excluded, rule)
+            self.form = form
+            self.raters = raters
+            self.answers = answers
+            self.samples = samples
+            self.questions = questions
+            self.excluded = excluded
+            self.rule = rule
         }
     }
 }

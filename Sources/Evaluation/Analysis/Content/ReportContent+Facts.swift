@@ -35,9 +35,14 @@ extension ReportContent {
             protocolSettings: [Setting] = [], reading: String? = nil, ablationNote: String? = nil,
             samplesHash: String? = nil
         ) {
-            (self.id, self.version, self.title) = (id, version, title)
-            (self.categories, self.protocolSettings, self.reading) = (categories, protocolSettings, reading)
-            (self.ablationNote, self.samplesHash) = (ablationNote, samplesHash)
+            self.id = id
+            self.version = version
+            self.title = title
+            self.categories = categories
+            self.protocolSettings = protocolSettings
+            self.reading = reading
+            self.ablationNote = ablationNote
+            self.samplesHash = samplesHash
         }
 
         /// N: samples over all categories.
@@ -93,7 +98,9 @@ extension ReportContent {
             private enum CodingKeys: String, CodingKey { case reason, count, places }
 
             package init(reason: String, count: Int, places: [String]) {
-                (self.reason, self.count, self.places) = (reason, count, places)
+                self.reason = reason
+                self.count = count
+                self.places = places
             }
         }
 
@@ -118,8 +125,12 @@ extension ReportContent {
             leftOut: [LeftOut], notes: [String]
         ) {
             self.isReference = isReference
-            (self.subject, self.summary, self.seen, self.used) = (subject, summary, seen, used)
-            (self.leftOut, self.notes) = (leftOut, notes)
+            self.subject = subject
+            self.summary = summary
+            self.seen = seen
+            self.used = used
+            self.leftOut = leftOut
+            self.notes = notes
         }
     }
 
@@ -149,9 +160,12 @@ extension ReportContent {
             variantID: String, videos: Int, secondsPerVideo: Double? = nil, peakMemory: Int64? = nil,
             flopsPerForward: Double? = nil, profiledFlopsPerForward: Double? = nil, stages: [Timing] = []
         ) {
-            (self.variantID, self.videos) = (variantID, videos)
-            (self.secondsPerVideo, self.peakMemory) = (secondsPerVideo, peakMemory)
-            (self.flopsPerForward, self.profiledFlopsPerForward) = (flopsPerForward, profiledFlopsPerForward)
+            self.variantID = variantID
+            self.videos = videos
+            self.secondsPerVideo = secondsPerVideo
+            self.peakMemory = peakMemory
+            self.flopsPerForward = flopsPerForward
+            self.profiledFlopsPerForward = profiledFlopsPerForward
             self.stages = stages
         }
     }
@@ -167,7 +181,9 @@ extension ReportContent {
         private enum CodingKeys: String, CodingKey { case path, title, caption }
 
         package init(path: String, title: String, caption: String) {
-            (self.path, self.title, self.caption) = (path, title, caption)
+            self.path = path
+            self.title = title
+            self.caption = caption
         }
     }
 
@@ -190,7 +206,9 @@ extension ReportContent {
         }
 
         package init(video: VideoKey, stage: String, cause: Reason) {
-            (self.video, self.stage, self.cause) = (video, stage, cause)
+            self.video = video
+            self.stage = stage
+            self.cause = cause
         }
     }
 
@@ -219,8 +237,13 @@ extension ReportContent {
             firstFrame: Int = 1, values: [Double],
             weights: Records.Provenance? = nil
         ) {
-            (self.video, self.id, self.title, self.axisTitle) = (video, id, title, axisTitle)
-            (self.firstFrame, self.values, self.weights) = (firstFrame, values, weights)
+            self.video = video
+            self.id = id
+            self.title = title
+            self.axisTitle = axisTitle
+            self.firstFrame = firstFrame
+            self.values = values
+            self.weights = weights
         }
     }
 
@@ -291,9 +314,15 @@ extension ReportContent {
             seeds: [UInt64], date: String, command: String, run: String? = nil,
             reference: String? = nil
         ) {
-            (self.weights, self.deviations, self.codeVersion) = (weights, deviations, codeVersion)
-            (self.machine, self.seeds, self.date) = (machine, seeds, date)
-            (self.command, self.run, self.reference) = (command, run, reference)
+            self.weights = weights
+            self.deviations = deviations
+            self.codeVersion = codeVersion
+            self.machine = machine
+            self.seeds = seeds
+            self.date = date
+            self.command = command
+            self.run = run
+            self.reference = reference
         }
     }
 
@@ -309,77 +338,10 @@ extension ReportContent {
         private enum CodingKeys: String, CodingKey { case component, weightClass, name, sha256 }
 
         package init(component: String, weightClass: Records.Provenance, name: String, sha256: String) {
-            (self.component, self.weightClass) = (component, weightClass)
-            (self.name, self.sha256) = (name, sha256)
-        }
-    }
-}
-
-extension ReportContent {
-    /// Checks that ids are unique, that references resolve, and that every score is a finite number or a reason.
-    ///
-    /// Throws: ``ReportError`` naming the first offender.
-    package func validate() throws {
-        let (ids, known) = (variants.map(\.id), metrics.map(\.id))
-        let categories = testSet.categories.map(\.name)
-        for (kind, names) in [
-            ("system", ids), ("metric", known), ("category", categories),
-            ("cost of variant", costs.map(\.variantID)),
-            ("set value", setValues.map { "\($0.metric) of \($0.variantID)" }),
-        ] {
-            var seen: Set<String> = []
-            if let id = names.first(where: { !seen.insert($0).inserted }) {
-                throw ReportError.duplicate(kind: kind, id: id)
-            }
-        }
-        func require(_ kind: String, _ id: String, in known: [String], _ referredBy: String) throws {
-            guard !known.contains(id) else { return }
-            throw ReportError.unknown(kind: kind, id: id, referredBy: referredBy, known: known)
-        }
-        let knownCategories = Set(categories)
-        let knownVariants = Set(ids)
-        func require(_ video: VideoKey, _ referredBy: String) throws {
-            if !knownVariants.contains(video.variantID) {
-                try require("system", video.variantID, in: ids, referredBy)
-            }
-            guard !knownCategories.contains(video.category) else { return }
-            try require("category", video.category, in: categories, referredBy)
-        }
-        func requireFinite(_ values: [Double], _ name: String, _ sample: String) throws {
-            guard let odd = values.first(where: { !$0.isFinite }) else { return }
-            throw ReportError.inconsistent(
-                metric: name, sample: sample, expected: "finite numbers", found: "\(odd)")
-        }
-        for cost in costs {
-            try require("system", cost.variantID, in: ids, "a cost")
-            let measured = [cost.secondsPerVideo, cost.flopsPerForward, cost.profiledFlopsPerForward]
-            try requireFinite(
-                measured.compactMap(\.self) + cost.stages.map(\.seconds), "cost", cost.variantID)
-        }
-        for value in setValues {
-            try require("system", value.variantID, in: ids, "the set value of “\(value.metric)”")
-            try requireFinite([value.value] + value.points.map(\.value), value.metric, value.variantID)
-        }
-        for failure in failures { try require(failure.video, "a failure") }
-        for curve in curves {
-            try require(curve.video, "the curve “\(curve.id)”")
-            try requireFinite(curve.values, curve.id, curve.video.sample)
-        }
-        var addresses: Set<ScoreAddress> = []
-        for score in scores {
-            let sample = score.video.sample
-            try require("metric", score.metric, in: known, "the score of sample “\(sample)”")
-            try require(score.video, "a score of “\(score.metric)”")
-            guard addresses.insert(score.address).inserted else {
-                throw ReportError.duplicate(
-                    kind: "score of \(score.metric) for \(score.video.variantID)", id: sample)
-            }
-            let isScored = score.status == .scored
-            guard isScored ? score.value?.isFinite != true : score.value != nil else { continue }
-            throw ReportError.inconsistent(
-                metric: score.metric, sample: sample,
-                expected: isScored ? "a finite number" : "no value with the status \(score.status.rawValue)",
-                found: score.value.map { "\($0)" } ?? "no value")
+            self.component = component
+            self.weightClass = weightClass
+            self.name = name
+            self.sha256 = sha256
         }
     }
 }

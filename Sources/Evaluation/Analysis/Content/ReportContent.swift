@@ -112,12 +112,23 @@ public struct ReportContent: Sendable, Codable, Equatable {
         published: PublishedResults? = nil, pictures: [Picture] = [], failures: [Failure] = [],
         notes: [String] = [], provenance: Provenance, files: [Files]? = nil
     ) {
-        (self.files, self.title, self.testSet) = (files, title, testSet)
-        (self.variants, self.metrics, self.scores) = (variants, metrics, scores)
-        (self.setValues, self.setGaps, self.reference) = (setValues, setGaps, reference)
-        (self.curves, self.costs, self.scoringStages) = (curves, costs, scoringStages)
-        (self.published, self.pictures, self.failures) = (published, pictures, failures)
-        (self.notes, self.provenance) = (notes, provenance)
+        self.files = files
+        self.title = title
+        self.testSet = testSet
+        self.variants = variants
+        self.metrics = metrics
+        self.scores = scores
+        self.setValues = setValues
+        self.setGaps = setGaps
+        self.reference = reference
+        self.curves = curves
+        self.costs = costs
+        self.scoringStages = scoringStages
+        self.published = published
+        self.pictures = pictures
+        self.failures = failures
+        self.notes = notes
+        self.provenance = provenance
     }
 }
 
@@ -181,7 +192,10 @@ extension ReportContent {
         }
 
         package init(sample: String, category: String, variantID: String, seed: UInt64? = nil) {
-            (self.sample, self.category, self.variantID, self.seed) = (sample, category, variantID, seed)
+            self.sample = sample
+            self.category = category
+            self.variantID = variantID
+            self.seed = seed
         }
 
         /// `cat (seed 3)`
@@ -234,12 +248,17 @@ extension ReportContent {
             video: VideoKey, metric: String, status: Status = .scored, value: Double? = nil,
             reason: String? = nil, terms: Int? = nil
         ) {
-            (self.terms, self.video, self.metric) = (terms, video, metric)
+            self.terms = terms
+            self.video = video
+            self.metric = metric
             (self.status, self.value, cause) = (status, value, reason.map(Reason.other))
         }
 
         package init(video: VideoKey, metric: String, status: Status, cause: Reason?) {
-            (self.video, self.metric, self.status, self.cause) = (video, metric, status, cause)
+            self.video = video
+            self.metric = metric
+            self.status = status
+            self.cause = cause
         }
     }
 
@@ -267,7 +286,10 @@ extension ReportContent {
         package init(
             variantID: String, metric: String, _ result: Statistics.SetValue, pairing: String? = nil
         ) {
-            (self.variantID, self.metric, self.result, self.pairing) = (variantID, metric, result, pairing)
+            self.variantID = variantID
+            self.metric = metric
+            self.result = result
+            self.pairing = pairing
         }
 
         /// The value without each block of videos; empty where it was not computed so.
@@ -295,7 +317,10 @@ extension ReportContent {
         }
 
         package init(variantID: String, metric: String, isFailure: Bool, cause: Reason) {
-            (self.variantID, self.metric, self.isFailure, self.cause) = (variantID, metric, isFailure, cause)
+            self.variantID = variantID
+            self.metric = metric
+            self.isFailure = isFailure
+            self.cause = cause
         }
     }
 }
@@ -357,11 +382,11 @@ extension ReportContent {
     /// All failures, each listed once.
     public var allFailures: [Failure] {
         let known = Set(metrics.map(\.id))
-        let whole = Set(failures.filter { !known.contains($0.stage) }.map(\.video))
+        let whollyFailedVideos = Set(failures.filter { !known.contains($0.stage) }.map(\.video))
         let listed = Set(failures.map { ScoreAddress(video: $0.video, metric: $0.stage) })
         return failures
             + scores.filter { score in
-                score.status == .failed && !whole.contains(score.video)
+                score.status == .failed && !whollyFailedVideos.contains(score.video)
                     && !listed.contains(score.address)
             }.map {
                 Failure(video: $0.video, stage: $0.metric, cause: $0.cause ?? "no reason given")

@@ -20,10 +20,10 @@ package struct ScoreConditions: Sendable, Hashable {
         /// Files with equal frames and a false label do not pass this check.
         fileprivate func isConfirmed(by other: RateLabel) -> Bool {
             func ratio(_ one: Double, _ other: Double) -> Double { max(one, other) / min(one, other) }
-            let ofLengths = ratio(Double(frames), Double(other.frames))
-            let ofDurations = ratio(Double(frames) / rate, Double(other.frames) / other.rate)
-            return FrameSelection.areDifferent(rate, other.rate) && ofDurations <= 1.1
-                && ofDurations < ofLengths
+            let lengthRatio = ratio(Double(frames), Double(other.frames))
+            let durationRatio = ratio(Double(frames) / rate, Double(other.frames) / other.rate)
+            return FrameSelection.areDifferent(rate, other.rate) && durationRatio <= 1.1
+                && durationRatio < lengthRatio
         }
     }
 
@@ -58,11 +58,13 @@ package struct ScoreConditions: Sendable, Hashable {
     private func differences(from other: ScoreConditions) -> [ConditionDifference] {
         guard values != other.values || cut != other.cut else { return [] }
         return ConditionDifference.Kind.recorded.compactMap { kind in
-            if kind == .cut, let cut, let theirs = other.cut, cut != theirs {
-                return ConditionDifference(kind: kind, value: cut.text, baselineValue: theirs.text)
+            if kind == .cut, let cut, let otherCut = other.cut, cut != otherCut {
+                return ConditionDifference(kind: kind, value: cut.text, baselineValue: otherCut.text)
             }
-            guard let own = values[kind], let theirs = other.values[kind], own != theirs else { return nil }
-            return ConditionDifference(kind: kind, value: own, baselineValue: theirs)
+            guard let value = values[kind], let otherValue = other.values[kind], value != otherValue else {
+                return nil
+            }
+            return ConditionDifference(kind: kind, value: value, baselineValue: otherValue)
         }
     }
 
@@ -81,9 +83,10 @@ package struct ScoreConditions: Sendable, Hashable {
             ?? "even steps"
     }
 
-    /// `--fps` changes no frame, so it cannot make two rates equal that the files show to be different.
+    /// Returns the conditions with the frame rate that the file states, if the two files really differ in rate. `--fps` only
+    /// relabels videos, so it must not hide that one has 8 and the other 24 frames for the same second.
     private func withTrueRate(beside other: ScoreConditions) -> ScoreConditions {
-        guard let label, let theirs = other.label, label.isConfirmed(by: theirs) else { return self }
+        guard let label, let otherLabel = other.label, label.isConfirmed(by: otherLabel) else { return self }
         var corrected = self
         corrected.values[.rate] = Self.text(ofRate: label.scoredRate)
         return corrected
@@ -92,17 +95,18 @@ package struct ScoreConditions: Sendable, Hashable {
     private func notableDifferencesInValues(from other: ScoreConditions) -> [ConditionDifference] {
         differences(from: other).filter { difference in
             let numbers = difference.numbers
-            let theirs = difference.reversed.numbers
+            let otherNumbers = difference.reversed.numbers
             switch difference.kind {
             // Options that one command gives its models are meant to differ.
             case .frames, .crop: return run == nil || run != other.run
             // Another crop explains another size, and is either intended or named itself.
             case .size:
                 return values[.crop] == other.values[.crop]
-                    && !zip(numbers, theirs).allSatisfy(Self.areNearSides)
-            case .length: return zip(numbers, theirs).contains { !Self.areNearLengths($0, $1) }
-            case .rate: return zip(numbers, theirs).contains { FrameSelection.areDifferent($0, $1) }
-            case .bars: return zip(numbers, theirs).contains { abs($0 - $1) >= Double(FrameCrop.notableBars) }
+                    && !zip(numbers, otherNumbers).allSatisfy(Self.areNearSides)
+            case .length: return zip(numbers, otherNumbers).contains { !Self.areNearLengths($0, $1) }
+            case .rate: return zip(numbers, otherNumbers).contains { FrameSelection.areDifferent($0, $1) }
+            case .bars:
+                return zip(numbers, otherNumbers).contains { abs($0 - $1) >= Double(FrameCrop.notableBars) }
             case .compression: return PixelEncoding.areDifferent(difference.value, difference.baselineValue)
             default: return true
             }

@@ -1,6 +1,9 @@
 import Statistics
 
 /// How a run decides that it has enough samples. The run and its report both ask this value, so they cannot disagree.
+///
+/// The run takes the samples in a fixed order, tests its comparisons after certain numbers of samples, and stops when all have
+/// a verdict. The margin is the largest difference that still counts as equivalent.
 package struct StoppingRule: Sendable, Hashable, Codable {
     /// Ids of two models.
     package struct Pair: Sendable, Hashable, Codable {

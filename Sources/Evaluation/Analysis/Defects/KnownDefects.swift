@@ -1,6 +1,10 @@
 import Foundation
 import Statistics
 
+// The defects that every video is checked for. Each states its extent in a video (a percentage of the frames or of the area),
+// its effect on a metric, and a remedy. A defect flatters a metric if it improves the score, handicaps it if it worsens the
+// score, and distorts it if it may do either.
+//
 // The effects follow measurements on real clips; see "Defects" in `Benchmarks/Performance/Calibration/README.md`.
 
 extension ConditionDifference.Kind {
@@ -66,7 +70,8 @@ private struct RepeatedFrames: Defect {
 
     func extent(in video: InspectedVideo) -> Int {
         let hasPauses = video.percent(with: .blank) > 0 || video.percent(with: .freeze) > 0
-        return video.file?.repeatsFrames == true || !hasPauses && Self.hasExactRepeats(video) ? 100 : 0
+        if video.file?.repeatsFrames == true { return 100 }
+        return !hasPauses && Self.hasExactRepeats(video) ? 100 : 0
     }
 
     /// Whether an eighth of the frames equal the one before while the others move, as after a conversion from 24 to 30 fps. The
@@ -138,7 +143,9 @@ private struct ReferenceCopies: Defect {
         // An encoded copy has about 40 dB. So has any model in a scene at rest, but its error is no smaller than the motion.
         let error = 255 * pow(10, -value / 20)
         let change = video.timeline?.motion.flatMap { Summary($0.values)?.mean } ?? 0
-        return value >= 50 || value >= 35 && error < change
+        let isNearlyExact = value >= 50
+        let isEncodedCopy = value >= 35 && error < change
+        return isNearlyExact || isEncodedCopy
     }
 
     func effect(on metric: MetricInfo) -> ConditionDifference.Effect {

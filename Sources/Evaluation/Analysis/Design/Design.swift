@@ -32,7 +32,11 @@ package struct Factor: Sendable, Hashable {
 /// The design of an experiment: the factors in which its variants differ. Tables, charts and planned comparisons follow from
 /// it.
 ///
-/// It reads what runs have recorded: the model and the settings of each variant.
+/// For example, variants that differ in `steps` (10, 50) and in whether FrameInit is on have two factors with two levels each.
+/// A factor that is switched on and off is a component. A `Step` is a planned comparison of two variants that differ in one
+/// factor.
+///
+/// The design reads what runs have recorded: the model and the settings of each variant.
 package struct Design: Sendable {
     /// A variant with its level in each factor.
     package struct DesignedVariant: Sendable {
@@ -239,9 +243,10 @@ private struct LevelReading {
         }
         for entry in entries where entry.setting.level != nil { add(entry) }
         // A setting without a level is a factor of the models in which it varies.
-        for ofModel in entries.grouped(by: { variants[$0.variant].model }) {
-            for alike in ofModel.grouped(by: \.setting.name) where Set(alike.map(\.setting.value)).count > 1 {
-                for entry in alike where entry.setting.level == nil { add(entry) }
+        for modelEntries in entries.grouped(by: { variants[$0.variant].model }) {
+            for group in modelEntries.grouped(by: \.setting.name)
+            where Set(group.map(\.setting.value)).count > 1 {
+                for entry in group where entry.setting.level == nil { add(entry) }
             }
         }
         // Runs that are joined may have the same variant twice. The second is a model of its own.
@@ -334,8 +339,8 @@ extension Array {
     /// folders. Other elements keep their positions.
     package func inOrderOfLevels(_ planned: (Element) -> Variant) -> [Element] {
         let variants = map(planned)
-        let movable = indices.filter { variants[$0].settings?.contains { $0.kind != nil } == true }
-        let reading = LevelReading(movable.map { variants[$0] })
+        let indicesToSort = indices.filter { variants[$0].settings?.contains { $0.kind != nil } == true }
+        let reading = LevelReading(indicesToSort.map { variants[$0] })
         let factors = reading.factors
         let settings = factors.filter { $0.kind == .setting || $0.kind == .checkpoint }
         let positions = settings.map { Dictionary(uniqueKeysWithValues: zip($0.levels.map(\.name), 0...)) }
@@ -345,10 +350,10 @@ extension Array {
         }
 
         var ordered = self
-        for indices in movable.indices.grouped(by: { reading.variants[$0].model }) {
+        for indices in indicesToSort.indices.grouped(by: { reading.variants[$0].model }) {
             let sorted = indices.sorted { ranks[$0].lexicographicallyPrecedes(ranks[$1]) }
             for (position, index) in zip(indices, sorted) {
-                ordered[movable[position]] = self[movable[index]]
+                ordered[indicesToSort[position]] = self[indicesToSort[index]]
             }
         }
         return ordered
@@ -391,9 +396,9 @@ extension Design {
     /// built in.
     package func withShownNames(of allVariants: [Variant]) -> Design {
         var selection = Selection()
-        for alike in variants.grouped(by: \.model) {
-            let model = alike[0].model
-            let ids = Set(alike.map(\.id))
+        for group in variants.grouped(by: \.model) {
+            let model = group[0].model
+            let ids = Set(group.map(\.id))
             let names = Set(allVariants.filter { ids.contains($0.id) }.map { $0.shown(model) })
             if names.count == 1, !names.contains(model) { selection.names.models[model] = names.first }
         }

@@ -2,6 +2,11 @@ import Foundation
 
 /// Reads factors and the baseline from the names of models, where a name allows only one reading.
 ///
+/// A factor is something that the variants differ in, and its levels are its values. Three forms of names are read:
+/// - `cfg=5` and `cfg=7.5` are two levels of the setting `cfg`.
+/// - `checkpoint-500`, `checkpoint-1000` and `checkpoint-1500` are training steps of one model.
+/// - `wo_frameinit` beside `full` is an ablation of the component `frameinit`.
+///
 /// A run does this once, before its first video, and records the result. ``Design`` reads only recorded values.
 package struct FactorGuess {
     /// The variants in the given order, with the guessed models and factors.
@@ -106,9 +111,9 @@ extension FactorGuess {
         for series in all.grouped(by: \.name.pattern) {
             let first = series[0].name
             let steps = series.map(\.name.step)
-            let isLong = series.count >= Self.fewestCheckpoints && Set(steps).count == steps.count
+            let hasEnoughSteps = series.count >= Self.fewestCheckpoints && Set(steps).count == steps.count
             let isTraining = Self.isTraining(steps, pattern: first.pattern, amongSettings: haveOtherNumbers)
-            guard isLong && isTraining || knownSeries.contains(first.pattern) else { continue }
+            guard hasEnoughSteps && isTraining || knownSeries.contains(first.pattern) else { continue }
 
             for checkpoint in series {
                 let step = "\(checkpoint.name.step)"
@@ -127,7 +132,10 @@ extension FactorGuess {
     private static func isTraining(_ steps: [Int], pattern: String, amongSettings: Bool) -> Bool {
         let largest = steps.max() ?? 0
         // Names that are only small or consecutive numbers belong to jobs or samples.
-        if pattern == "#" { return largest - (steps.min() ?? 0) >= steps.count && largest > 2 * steps.count }
+        if pattern == "#" {
+            let hasGaps = largest - (steps.min() ?? 0) >= steps.count
+            return hasGaps && largest > 2 * steps.count
+        }
         guard largest <= mostSamplerSteps else { return true }
 
         let letters = pattern.lowercased().filter { $0.isLetter || $0 == "#" }
@@ -229,8 +237,8 @@ extension FactorGuess {
     /// A value that describes finished videos is a factor if it varies.
     private mutating func classifyValues() {
         let described = variants.flatMap { $0.settings ?? [] }.filter(\.isUnclassified)
-        var kinds = Dictionary(grouping: described, by: \.name).compactMapValues { alike in
-            Self.kind(ofFactor: alike[0].name, levels: alike.map(\.value).uniqued())
+        var kinds = Dictionary(grouping: described, by: \.name).compactMapValues { sameName in
+            Self.kind(ofFactor: sameName[0].name, levels: sameName.map(\.value).uniqued())
         }
         joinKeysThatVaryTogether(&kinds)
         for index in variants.indices {
@@ -252,27 +260,30 @@ extension FactorGuess {
         }
         // Between two variants, all keys vary together.
         guard rows.count >= Self.fewestCheckpoints else { return }
-        func levels(_ keys: String...) -> Int {
+        func combinationCount(_ keys: String...) -> Int {
             Set(rows.map { row in keys.map { key in row.first { $0.name == key }?.value } }).count
         }
         func isTraining(_ key: String) -> Bool {
             (Self.checkpointFactors + ["step", "global_step"]).contains(key.lowercased())
                 && rows.joined().allSatisfy { $0.name != key || VariantSetting.position(of: $0.value) != nil }
         }
-        let varied = rows.joined().map(\.name).uniqued().filter { levels($0) > 1 }
-        let counters = varied.filter(isTraining)
+        let varied = rows.joined().map(\.name).uniqued().filter { combinationCount($0) > 1 }
+        let trainingKeys = varied.filter(isTraining)
         // A step is finer than an epoch, so it goes first.
         let isEpoch = { (key: String) in key.lowercased() == "epoch" }
-        var remaining = (counters.filter { !isEpoch($0) } + counters + varied).uniqued()[...]
-        while let leader = remaining.popFirst() {
-            let isSeries = isTraining(leader) && levels(leader) >= Self.fewestCheckpoints
+        var remaining = (trainingKeys.filter { !isEpoch($0) } + trainingKeys + varied).uniqued()[...]
+        while let mainKey = remaining.popFirst() {
+            let isSeries = isTraining(mainKey) && combinationCount(mainKey) >= Self.fewestCheckpoints
             // Several checkpoints may have the same epoch or loss.
-            let followers = remaining.filter {
-                levels(leader, $0) == levels(leader) && (isSeries || levels($0) == levels(leader))
+            let dependentKeys = remaining.filter {
+                combinationCount(mainKey, $0) == combinationCount(mainKey)
+                    && (isSeries || combinationCount($0) == combinationCount(mainKey))
             }
-            remaining.removeAll(where: followers.contains)
-            for key in followers { kinds[key] = nil }
-            if followers.contains(where: isTraining), kinds[leader] != nil { kinds[leader] = .checkpoint }
+            remaining.removeAll(where: dependentKeys.contains)
+            for key in dependentKeys { kinds[key] = nil }
+            if dependentKeys.contains(where: isTraining), kinds[mainKey] != nil {
+                kinds[mainKey] = .checkpoint
+            }
         }
     }
 

@@ -63,9 +63,10 @@ extension ScoreColumn {
             score.conditions = ScoreConditions()
             return score
         }
-        let scores = anonymous.grouped(by: \.video).filter { $0.count == sources.count }.map { alike in
-            var score = alike[0]
-            score.value = Self.mean(alike.compactMap(\.value))
+        let scores = anonymous.grouped(by: \.video).filter { $0.count == sources.count }.map {
+            scoresOfVideo in
+            var score = scoresOfVideo[0]
+            score.value = Self.mean(scoresOfVideo.compactMap(\.value))
             return score
         }
         self.init(
@@ -95,12 +96,12 @@ extension ScoreColumn {
         } else {
             average.sampleScores = nil
         }
-        let parts = average.blocks.count
-        let blocks = (0..<parts).compactMap { part in
-            sets.allSatisfy { $0.blocks.count == parts }
+        let blockListCount = average.blocks.count
+        let blocks = (0..<blockListCount).compactMap { part in
+            sets.allSatisfy { $0.blocks.count == blockListCount }
                 ? BlockValues.mean(of: sets.map { $0.blocks[part] }) : nil
         }
-        average.blocks = blocks.count == parts ? blocks : []
+        average.blocks = blocks.count == blockListCount ? blocks : []
         return average
     }
 }

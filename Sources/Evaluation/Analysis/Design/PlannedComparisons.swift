@@ -56,7 +56,14 @@ struct PlannedComparisons {
 
     private static func pairs(count: Int, areOrdered: Bool) -> [LevelPair] {
         (0..<count).dropFirst().flatMap { second in
-            let firsts = areOrdered ? [second - 1] : count > mostLevelsForAllPairs ? [0] : Array(0..<second)
+            let firsts: [Int] =
+                if areOrdered {
+                    [second - 1]
+                } else if count > mostLevelsForAllPairs {
+                    [0]
+                } else {
+                    Array(0..<second)
+                }
             return firsts.map { LevelPair(first: $0, second: second) }
         }
     }
@@ -74,17 +81,20 @@ struct PlannedComparisons {
             partners[levels[pair.first], default: []].append((levels[pair.second], true))
             partners[levels[pair.second], default: []].append((levels[pair.first], false))
         }
-        let ids = Dictionary(withFactor.map { ($0.levels, $0.id) }) { first, _ in first }
-        let shapes = withFactor.map { Set($0.levels.keys) }.uniqued()
+        let idsByLevels = Dictionary(withFactor.map { ($0.levels, $0.id) }) { first, _ in first }
+        let factorSets = withFactor.map { Set($0.levels.keys) }.uniqued()
+        // For each variant, change its level of this factor to a partner level, and look up the variant that has the resulting
+        // levels. That variant may have fewer factors, so each set of factors is tried. Two variants with the same factors
+        // would find each other, so only the one with the earlier level adds the step.
         var steps: [Design.Step] = []
         for variant in withFactor {
             let level = variant.levels[name] ?? ""
-            for shape in shapes where shape.isSubset(of: variant.levels.keys) {
-                var key = variant.levels.filter { shape.contains($0.key) }
+            for factorSet in factorSets where factorSet.isSubset(of: variant.levels.keys) {
+                var key = variant.levels.filter { factorSet.contains($0.key) }
                 for partner in partners[level] ?? []
-                where partner.isLater || shape.count < variant.levels.count {
+                where partner.isLater || factorSet.count < variant.levels.count {
                     key[name] = partner.level
-                    guard let other = ids[key] else { continue }
+                    guard let other = idsByLevels[key] else { continue }
                     var step: Design.Step =
                         partner.isLater
                         ? .init(

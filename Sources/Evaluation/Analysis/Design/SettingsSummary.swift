@@ -31,13 +31,14 @@ package struct SettingsSummary {
                 (setting: $0, model: design.variant(variant.id)?.model ?? variant.title)
             }
         }
-        rows = entries.grouped(by: \.setting.name).map { alike in
-            let values = alike.grouped(by: \.setting.value).map { same in
+        rows = entries.grouped(by: \.setting.name).map { group in
+            let values = group.grouped(by: \.setting.value).map { sameValue in
                 Row.Value(
-                    text: same[0].setting.value, origins: same.compactMap(\.setting.origin).uniqued(),
-                    models: same.map(\.model).uniqued())
+                    text: sameValue[0].setting.value,
+                    origins: sameValue.compactMap(\.setting.origin).uniqued(),
+                    models: sameValue.map(\.model).uniqued())
             }
-            let name = alike[0].setting.name
+            let name = group[0].setting.name
             return Row(name: name, values: values, isFactor: factorNames.contains(name))
         }
     }
@@ -47,17 +48,18 @@ package struct SettingsSummary {
     ///
     /// - Parameter isComplete: whether long lists of checkpoints are given in full.
     package func trainings(isComplete: Bool) -> [String] {
-        checkpoints.grouped(by: \.training).map { alike in
-            let first = alike[0]
-            let names = alike.map { "\($0.name) (\($0.sha256.prefix(8)))" }
+        checkpoints.grouped(by: \.training).map { group in
+            let first = group[0]
+            let names = group.map { "\($0.name) (\($0.sha256.prefix(8)))" }
             let list = isComplete ? names.joined(separator: ", ") : Self.list(names)
-            let sources = alike.map(\.otherParts).filter { !$0.isEmpty }.uniqued().map { parts in
+            let sources = group.map(\.otherParts).filter { !$0.isEmpty }.uniqued().map { parts in
                 parts[0] == parts[1]
                     ? "VAE and text encoder from \(parts[0])"
                     : "VAE from \(parts[0]) and text encoder from \(parts[1])"
             }
-            let rest = sources.isEmpty ? "" : "; lone U-Nets take the \(sources.joined(separator: ", or "))"
-            return (first.name == first.training ? "" : "\(first.training): ") + list + rest
+            let sourcesSuffix =
+                sources.isEmpty ? "" : "; lone U-Nets take the \(sources.joined(separator: ", or "))"
+            return (first.name == first.training ? "" : "\(first.training): ") + list + sourcesSuffix
         }
     }
 
@@ -68,8 +70,10 @@ package struct SettingsSummary {
     package var differing: [String] {
         rows.filter { !$0.isFactor && $0.values.count > 1 }.map { row in
             let models = row.values.flatMap(\.models)
-            let tellsModels = Set(models).count == models.count
-            let values = row.values.map { $0.text + (tellsModels ? " (\(Self.list($0.models)))" : "") }
+            let hasOneValuePerModel = Set(models).count == models.count
+            let values = row.values.map {
+                $0.text + (hasOneValuePerModel ? " (\(Self.list($0.models)))" : "")
+            }
             return "\(row.name) \(Self.list(values))"
         }
     }

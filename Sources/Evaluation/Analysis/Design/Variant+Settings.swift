@@ -1,5 +1,8 @@
-// ConsistI2V's variants are stored with `toggles` or a `gridPoint`. In this module, only this file reads the two fields.
-// It converts them to settings without storing those in the variant, because `report.json` would then list them.
+// Reads a variant's settings and components (the parts of a model that an ablation switches on and off).
+//
+// ConsistI2V's variants store them in two special fields: `toggles` for its three components, and `gridPoint` for the two
+// parameters of FrameInit. In this module, only this file reads the two fields. It converts them to settings without storing
+// those in the variant, because `report.json` would then list them.
 extension Variant {
     /// The settings that may be factors. Those without a level are factors only if they vary within a model.
     package var factorSettings: [VariantSetting] {
@@ -10,9 +13,9 @@ extension Variant {
         }
         // The generator's options repeat the toggles.
         let recorded = (settings ?? []).filter { setting in
-            setting.kind == .component
-                || setting.level != nil
-                    && (setting.kind != nil || Ablation.Component(rawValue: setting.name) == nil)
+            if setting.kind == .component { return true }
+            let repeatsToggle = setting.kind == nil && Ablation.Component(rawValue: setting.name) != nil
+            return setting.level != nil && !repeatsToggle
         }
         let switches = toggles ?? gridPoint.map { Ablation(frameInit: $0.steps != nil) }
         return grid + recorded + (switches?.settings ?? [])
@@ -81,9 +84,9 @@ extension [Variant] {
     /// The components that tables show. As in the paper, ConsistI2V's three are shown if any of them varies.
     package var variedComponents: [String] {
         let ofPaper = variesPaperRows ? Ablation.Component.allCases.map(\.rawValue) : []
-        let varied = flatMap(\.components).grouped(by: \.name).filter { alike in
-            let isOfPaper = alike[0].level == nil && Ablation.Component(rawValue: alike[0].name) != nil
-            return alike.contains { $0.level != nil } || !isOfPaper && Set(alike.map(\.value)).count > 1
+        let varied = flatMap(\.components).grouped(by: \.name).filter { sameName in
+            let isOfPaper = sameName[0].level == nil && Ablation.Component(rawValue: sameName[0].name) != nil
+            return sameName.contains { $0.level != nil } || !isOfPaper && Set(sameName.map(\.value)).count > 1
         }
         return (ofPaper + varied.map(\.[0].name)).uniqued()
     }

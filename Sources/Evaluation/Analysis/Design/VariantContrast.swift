@@ -37,6 +37,8 @@ package struct Interaction {
 
     /// nil unless some four variants differ only in the two factors.
     fileprivate init?(of factor: Factor, with condition: Factor, in design: Design) {
+        // The corners are the four combinations of first and last levels. A square is four variants, one at each corner. Its
+        // first two give the effect of `factor` at the first level of `condition`, and its last two give it at the last level.
         let corners = condition.ends.flatMap { level in factor.ends.map { [$0, level] } }
         let squares = design.slices(along: [factor, condition]).map { group in
             corners.compactMap { corner in

@@ -119,7 +119,7 @@ package struct ResultGrid: Sendable {
         let comparesVariants = variants.count(where: competing.contains) > 1
         guard !variants.isEmpty else { return [] }
 
-        let found = allCaveats.compactMap { caveat -> Caveat? in
+        let inScope = allCaveats.compactMap { caveat -> Caveat? in
             if let metric = caveat.metric, metrics?.contains(metric) == false { return nil }
             if caveat.isAboutRanks, !comparesVariants { return nil }
             if caveat.doubt?.isOfPair == true,
@@ -127,19 +127,21 @@ package struct ResultGrid: Sendable {
             {
                 return nil
             }
-            var part = caveat
-            part.variants = caveat.variants.filter(variants.contains)
-            part.others = caveat.others.filter(variants.contains)
+            var narrowed = caveat
+            narrowed.variants = caveat.variants.filter(variants.contains)
+            narrowed.others = caveat.others.filter(variants.contains)
             let keepsSides =
-                part.variants.isEmpty == caveat.variants.isEmpty
-                && part.others.isEmpty == caveat.others.isEmpty
-            return keepsSides ? part : nil
+                narrowed.variants.isEmpty == caveat.variants.isEmpty
+                && narrowed.others.isEmpty == caveat.others.isEmpty
+            return keepsSides ? narrowed : nil
         }
-        // A doubt says the same, and names the variants.
-        let doubted = Set(found.filter { $0.doubt?.kind == .cut }.map(\.metric))
-        return found.filter { caveat in
+        // The caveat `differentClips` says that variants were scored against differently cut reference clips. Drop it if a
+        // doubt about the cut already says so for that metric, or if the variants in the scope all have the same cut.
+        let metricsWithCutDoubt = Set(inScope.filter { $0.doubt?.kind == .cut }.map(\.metric))
+        return inScope.filter { caveat in
             guard caveat.kind == .found(.differentClips), let metric = caveat.metric else { return true }
-            return !doubted.contains(metric) && aggregates.cuts(of: Array(variants), in: metric).count != 1
+            return !metricsWithCutDoubt.contains(metric)
+                && aggregates.cuts(of: Array(variants), in: metric).count != 1
         }
     }
 }

@@ -4,7 +4,7 @@ import Foundation
 /// Encodes long JSON arrays in pieces to save memory. An encoder's tree of ten thousand scores takes many times the memory of
 /// their text.
 package enum JSONPieces {
-    private static let together = 128
+    private static let elementsPerPiece = 128
 
     /// Puts elements into the empty array of a key. The text is then as if they had been encoded with the rest.
     ///
@@ -16,12 +16,13 @@ package enum JSONPieces {
     ) throws -> String {
         guard !elements.isEmpty else { return text }
         let indent = String(repeating: "  ", count: depth ?? 0)
-        let (start, end) = depth == nil ? ("\"\(key)\":[", "]") : ("\"\(key)\" : [", "\n\(indent)]")
+        let start = depth == nil ? "\"\(key)\":[" : "\"\(key)\" : ["
+        let end = depth == nil ? "]" : "\n\(indent)]"
         guard let range = text.range(of: start + (depth == nil ? "" : "\n") + end) else {
             preconditionFailure("the text holds an empty array “\(key)”")
         }
-        let parts = try stride(from: 0, to: elements.count, by: together).map { index in
-            let part = Array(elements[index..<min(index + together, elements.count)])
+        let parts = try stride(from: 0, to: elements.count, by: elementsPerPiece).map { index in
+            let part = Array(elements[index..<min(index + elementsPerPiece, elements.count)])
             let encoded = String(decoding: try encoder.encode(part), as: UTF8.self)
             // Drop the brackets around the piece. In pretty-printed text they have their own lines.
             return depth == nil

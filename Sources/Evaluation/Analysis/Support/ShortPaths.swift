@@ -50,15 +50,16 @@ package struct ShortPaths: Sendable {
         func isBelow(_ path: String, _ folders: [String]) -> Bool {
             folders.contains { path.hasPrefix($0 + "/") }
         }
-        let outside = paths.filter { !projects.contains($0) && !isBelow($0, projects + paths) }
+        let pathsOutsideProject = paths.filter { !projects.contains($0) && !isBelow($0, projects + paths) }
         // The name of an existing relative path is taken too, so that no shortened path gets it.
         let relative = pieces.filter { piece in
             !piece.hasPrefix("/") && projects.contains { PathKind(at: "\($0)/\(piece)") != nil }
         }
         let operands = commands.flatMap(Self.operands)
-        let inside = paths.filter { isBelow($0, projects) }.map(message) + relative + operands
-        let uses = Dictionary(grouping: outside.flatMap(\.ends) + inside, by: \.self)
-        for path in outside {
+        let namesInProject = paths.filter { isBelow($0, projects) }.map(message) + relative + operands
+        // Count how often each ending, such as `test` or `x/test`, occurs. A path is named by its shortest unique ending.
+        let uses = Dictionary(grouping: pathsOutsideProject.flatMap(\.ends) + namesInProject, by: \.self)
+        for path in pathsOutsideProject {
             let name = path.ends.last { uses[$0]?.count == 1 } ?? path.ends[0]
             roots.append(Root(path: path, name: name))
         }

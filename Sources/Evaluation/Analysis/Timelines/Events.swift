@@ -110,12 +110,12 @@ extension Report {
             let names = timelines.sorted { $0.video < $1.video }.prefix(limit).map {
                 "\(variant.name(of: $0.video)) (\(($0.events ?? []).text))"
             }
-            let rest = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
+            let moreSuffix = timelines.count > limit ? " and \(timelines.count - limit) more" : ""
             let model = content.variants.count > 1 ? " of \(variant.title)" : ""
             return EventNotice(
                 variantID: variant.id,
                 title: "Events in \(timelines.count) of \(CountText.text(inspected, "video"))\(model)",
-                videos: names.joined(separator: ", ") + rest)
+                videos: names.joined(separator: ", ") + moreSuffix)
         }
     }
 }

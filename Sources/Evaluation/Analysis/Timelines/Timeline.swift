@@ -64,8 +64,8 @@ extension ReportContent {
 
     /// The timelines of several runs. A video that is in more than one has the series of all.
     static func joinedTimelines(of contents: [ReportContent]) -> [Timeline] {
-        contents.flatMap(\.timelines).grouped(by: \.video).map { alike in
-            alike.dropFirst().reduce(into: alike[0]) { joined, other in
+        contents.flatMap(\.timelines).grouped(by: \.video).map { timelinesOfVideo in
+            timelinesOfVideo.dropFirst().reduce(into: timelinesOfVideo[0]) { joined, other in
                 joined.events = joined.events ?? other.events
                 joined.series.merge(other.series) { first, _ in first }
             }

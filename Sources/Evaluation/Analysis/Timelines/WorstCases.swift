@@ -30,6 +30,9 @@ package struct WorstCase: Sendable, Codable, Equatable {
 }
 
 /// Finds the videos that lost most against a baseline, and those with events.
+///
+/// Each variant gets a baseline. A video's counterpart is the baseline's video of the same sample and seed. Its loss is how
+/// much worse it scores than the counterpart, in standard deviations of the metric, in the metric where that is largest.
 package struct WorstCases: Sendable {
     private typealias VideoKey = ReportContent.VideoKey
 
@@ -67,22 +70,23 @@ package struct WorstCases: Sendable {
     private static func baselines(in content: ReportContent, _ design: Design) -> [String: String] {
         let variants = content.variants.filter(\.competes)
         let byID = Dictionary(variants.map { ($0.id, $0) }) { first, _ in first }
-        let withComponent = Dictionary(
+        let baselineOfRemoval = Dictionary(
             design.steps.filter { $0.component != nil }.map { ($0.variant, $0.baseline) }
         ) { first, _ in first }
-        let general = content.baseline()
-        let isPair = variants.count == 2 && withComponent.isEmpty
+        let reportBaseline = content.baseline()
+        let isPair = variants.count == 2 && baselineOfRemoval.isEmpty
         var baselines: [String: String] = [:]
         for variant in variants {
-            let full = Array(sequence(first: variant.id) { withComponent[$0] }).dropFirst().last
+            let full = Array(sequence(first: variant.id) { baselineOfRemoval[$0] }).dropFirst().last
             let other =
-                isPair ? content.baseline(preferring: variants.first { $0.id != variant.id }?.id) : general
+                isPair
+                ? content.baseline(preferring: variants.first { $0.id != variant.id }?.id) : reportBaseline
             guard let baseline = (full ?? other).flatMap({ byID[$0] }),
                 baseline.id != variant.id,
                 variant.sharesProtocol(with: baseline), baselines[baseline.id] != variant.id || isPair
             else { continue }
             // A full model is never listed as losing against its own ablations.
-            if sequence(first: baseline.id, next: { withComponent[$0] }).contains(variant.id) { continue }
+            if sequence(first: baseline.id, next: { baselineOfRemoval[$0] }).contains(variant.id) { continue }
             baselines[variant.id] = baseline.id
         }
         return baselines
@@ -112,6 +116,8 @@ package struct WorstCases: Sendable {
         }
     }
 
+    /// Chooses the videos to list: the largest losses of each model and of all models together, then further videos with
+    /// events.
     private func chosen(among all: [ReportContent.Timeline]) -> [WorstCase] {
         let notable: [ReportContent.Timeline] = all.filter { hasLost($0) || $0.events?.isEmpty == false }
         let deviations: [Double] = notable.map { losses[$0.video]?.deviations ?? 0 }
@@ -121,10 +127,10 @@ package struct WorstCases: Sendable {
         }
         let ordered = notable.indices.sorted(by: precedes).map { notable[$0] }
         let byModel = ordered.filter(hasLost).grouped(by: \.video.variantID)
-        let each = max(2, 6 / max(1, byModel.count))
+        let limitPerModel = max(2, 6 / max(1, byModel.count))
         // The table lists the largest losses, whichever models they belong to.
         let largest = ordered.filter(hasLost).prefix(Self.listedVideos)
-        let candidates = Set((byModel.flatMap { $0.prefix(each) } + largest).map(\.video))
+        let candidates = Set((byModel.flatMap { $0.prefix(limitPerModel) } + largest).map(\.video))
         let losers = ordered.filter { candidates.contains($0.video) }.prefix(Self.lossLimit)
         let listed = Set(losers.map(\.video))
         let others = ordered.filter { !listed.contains($0.video) && $0.events?.isEmpty == false }
@@ -143,10 +149,10 @@ package struct WorstCases: Sendable {
         let other = counterpart(of: timeline.video).flatMap { timelines[$0] }
         let events = timeline.events ?? []
         var result = WorstCase(video: timeline.video, loss: loss, events: events)
-        let new = events.first { event in
+        let eventWithoutCounterpart = events.first { event in
             other?.events?.contains { $0.kind == event.kind && $0.frame == event.frame } != true
         }
-        if let event = new ?? (loss == nil ? events.first : nil) {
+        if let event = eventWithoutCounterpart ?? (loss == nil ? events.first : nil) {
             guard timeline.frames > 1 else { return result }
             result.frame = max(1, event.kind == .colourDrift ? event.lastFrame : event.frame)
             result.earlierFrame = max(0, event.frame - 1)
