@@ -53,7 +53,8 @@ package struct Table: Sendable, Equatable {
         package init(
             _ spans: [Span], emphasis: Emphasis = .none, suffix: String = "", weights: [Provenance?] = []
         ) {
-            (self.spans, self.emphasis) = (spans, emphasis)
+            self.spans = spans
+            self.emphasis = emphasis
             remarks = Remarks(weights: weights.compactMap(\.self), other: suffix)
         }
 
@@ -148,8 +149,12 @@ package struct Table: Sendable, Equatable {
         groupStarts: [Int] = [], note: [Span] = []
     ) {
         precondition(rows.allSatisfy { $0.count == columns.count }, "a cell for every column")
-        (self.title, self.explanation, self.columns, self.rows) = (title, explanation, columns, rows)
-        (self.groupStarts, self.note) = (groupStarts, note)
+        self.title = title
+        self.explanation = explanation
+        self.columns = columns
+        self.rows = rows
+        self.groupStarts = groupStarts
+        self.note = note
         // It may contain the name of a metric or a model, and so any character.
         self.name = FileSlug.text(name, fallback: "table")
     }
@@ -241,9 +246,9 @@ extension Table {
     }
 
     private var saturationNote: String {
-        let found = rows.joined().compactMap(\.remarks.saturation)
+        let saturations = rows.joined().compactMap(\.remarks.saturation)
         return [RangeEnd.floor, .ceiling].compactMap { end in
-            let subjects = found.filter { $0.end == end }.map(\.subject).uniqued()
+            let subjects = saturations.filter { $0.end == end }.map(\.subject).uniqued()
             guard !subjects.isEmpty else { return nil }
             return
                 " All values are near the \(end == .floor ? "minimum" : "maximum") (within 1 % of the range) for: "

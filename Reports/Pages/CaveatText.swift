@@ -1,6 +1,9 @@
 import Analysis
 
 /// Turns caveats into the sentences that all tables and captions print.
+///
+/// A caveat is a fact that changes the meaning of some results, such as cropped videos or a variant that is not ranked. Caveats
+/// of one topic are merged into one sentence that lists their metrics and variants.
 struct CaveatText {
     private let context: ReportContext
 
@@ -24,26 +27,26 @@ struct CaveatText {
         }
     }
 
-    private func sentence(_ alike: [Caveat]) -> String {
-        let kinds = alike.map(\.kind)
-        let metrics = Phrase.names(metrics(of: alike))
+    private func sentence(_ caveats: [Caveat]) -> String {
+        let kinds = caveats.map(\.kind)
+        let metrics = Phrase.names(metrics(of: caveats))
         switch kinds[0] {
         case .status(let status): return "\(status.caution?.withCapital ?? status.label)."
         case .failed:
-            let variants = alike[0].variants
+            let variants = caveats[0].variants
             let owners =
                 variants.count < context.content.variants.count ? " of \(list(variants.map(name)))" : ""
             return "No values of \(metrics): failed for all videos\(owners)."
         case .found(let fact):
-            let variants = alike.flatMap(\.variants).uniqued()
+            let variants = caveats.flatMap(\.variants).uniqued()
             let others = context.content.variants.filter { $0.competes && !variants.contains($0.id) }
             let namesVariants =
                 !variants.isEmpty && (!others.isEmpty || fact.makesScoresDoubtful)
                 && variants != [Variant.unnamed]
             let text = fact.text(owners: namesVariants ? " of \(list(variants.map(name)))" : "")
-            return alike[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
+            return caveats[0].metric == nil ? "\(text.withCapital)." : "\(metrics.withCapital): \(text)."
         case .doubt:
-            return Doubt.entries(of: alike, in: context.content).notes(for: .reader).texts.joined(
+            return Doubt.entries(of: caveats, in: context.content).notes(for: .reader).texts.joined(
                 separator: " ")
         case .unequalSets:
             var sizes: Set<Int> = []
@@ -56,14 +59,14 @@ struct CaveatText {
             var count = 0
             for case .cropped(let videos) in kinds { count += videos }
             return "Black bars were cropped from \(CountText.text(count, "video"))."
-        case .notRanked: return unranked(alike)
+        case .notRanked: return unranked(caveats)
         case .separateSamples: return "Not ranked: only models that share samples are compared."
         case .sharedSamples: return "Means are over the samples that all ranked \(context.noun)s have."
         case .stoppedEarly:
             return "With early stopping, means of \(metrics) are over each \(context.noun)'s own samples."
         case .noise: return "Biased at this N: \(metrics)."
         case .notInSubset: return "No values of \(metrics): computed only for the whole test set."
-        case .inferenceOnly: return inferenceOnly(alike.flatMap(\.variants))
+        case .inferenceOnly: return inferenceOnly(caveats.flatMap(\.variants))
         }
     }
 
@@ -79,13 +82,13 @@ struct CaveatText {
             + "without retraining."
     }
 
-    private func unranked(_ alike: [Caveat]) -> String {
+    private func unranked(_ caveats: [Caveat]) -> String {
         var entries: [String] = []
         var rule = ""
-        for same in alike.grouped(by: { Caveat(kind: $0.kind, variants: $0.variants) }) {
-            guard case .notRanked(let reason, let lacksSamples) = same[0].kind else { continue }
-            let scope = same[0].metric == nil ? "" : " in \(Phrase.names(metrics(of: same)))"
-            entries.append("\(name(same[0].variants[0]))\(scope) (\(reason))")
+        for sameReason in caveats.grouped(by: { Caveat(kind: $0.kind, variants: $0.variants) }) {
+            guard case .notRanked(let reason, let lacksSamples) = sameReason[0].kind else { continue }
+            let scope = sameReason[0].metric == nil ? "" : " in \(Phrase.names(metrics(of: sameReason)))"
+            entries.append("\(name(sameReason[0].variants[0]))\(scope) (\(reason))")
             if !lacksSamples { rule = " " + Self.rankingRule }
         }
         let start = context.report.ranked.isEmpty ? "Not ranked" : "Not ranked with the others"
@@ -143,9 +146,9 @@ extension ReportContext {
             let caveats = grid.caveats(in: table.scope).filter {
                 if case .status = $0.kind { false } else { true }
             }
-            var alone = table
-            alone.add(notes: CaveatText(self).sentences(caveats))
-            table.standaloneNote = alone.note
+            var standaloneTable = table
+            standaloneTable.add(notes: CaveatText(self).sentences(caveats))
+            table.standaloneNote = standaloneTable.note
             table.add(notes: CaveatText(self).sentences(caveats.filter { !stated.contains($0) }))
             stated.formUnion(caveats)
         }

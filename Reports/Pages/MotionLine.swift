@@ -3,6 +3,9 @@ import Statistics
 
 /// The caveat that a lead may come from less motion. It states how much the videos move wherever a metric that rewards
 /// stillness has a winner, unless the winner was shown to move about as much as the loser, or more.
+///
+/// For example, a nearly static video has an excellent subject consistency. If a model leads in such a metric (a `Win`), the
+/// line gives the measured motion of both models, so that the reader can judge the lead.
 struct MotionLine {
     /// A lead in a metric that rewards stillness.
     struct Win {
@@ -33,7 +36,7 @@ struct MotionLine {
         }
 
         /// The winner's share of the motion of both.
-        fileprivate var share: Double {
+        fileprivate var winnersMotionFraction: Double {
             guard let test = motions.first?.test, test.mean + test.baselineMean > 0 else { return 0.5 }
             return test.mean / (test.mean + test.baselineMean)
         }
@@ -48,7 +51,9 @@ struct MotionLine {
 
     /// Returns nil if no win needs the caveat.
     init?(_ all: [Win], real: [String: Double] = [:]) {
-        wins = all.filter { $0.metric.rewardsStillness && !$0.movesEnough }.sorted { $0.share < $1.share }
+        wins = all.filter { $0.metric.rewardsStillness && !$0.movesEnough }.sorted {
+            $0.winnersMotionFraction < $1.winnersMotionFraction
+        }
         self.real = real
         if wins.isEmpty { return nil }
     }
@@ -92,14 +97,14 @@ extension PageTestSet {
 
     /// The caveat about motion for a plain table, which makes the best mean bold even without a significant lead.
     var motionLineOfPlainTable: MotionLine? {
-        let ofBold = metrics.flatMap { metric -> [MotionLine.Win] in
+        let boldWins = metrics.flatMap { metric -> [MotionLine.Win] in
             guard let best = context.rankMarks(metric, category: nil).best else { return [] }
             return competitorIDs.filter { $0 != best && mean($0, metric) != nil }.map {
                 win(of: VariantContrast(best, against: $0), in: metric)
             }
         }
-        let ofMarks = context.report.style.hasMarks ? motionLine()?.wins ?? [] : []
-        return motionLine(of: ofBold + ofMarks)
+        let markedWins = context.report.style.hasMarks ? motionLine()?.wins ?? [] : []
+        return motionLine(of: boldWins + markedWins)
     }
 
     private func motionLine(of wins: [MotionLine.Win]) -> MotionLine? {

@@ -19,9 +19,10 @@ struct RankMarks {
         func isDisputed(_ variantID: String) -> Bool {
             report.aggregates.isDisputed(variantID, in: metric, category: category)
         }
-        guard values.count > 1, !shown.contains(where: { printed($0) == values[0] && isDisputed($0) }) else {
-            return
-        }
+        guard values.count > 1 else { return }
+        // A value is disputed if a difference other than quality, such as the frame rate, can explain it.
+        let isBestDisputed = shown.contains { printed($0) == values[0] && isDisputed($0) }
+        guard !isBestDisputed else { return }
 
         if report.style.isPlain {
             guard !report.isNoise(metric) else { return }
@@ -66,7 +67,10 @@ extension Report {
         case ranks
     }
 
-    var emphasisRule: EmphasisRule { bold == .ties ? .ties : style.isPlain ? .ranks : .best }
+    var emphasisRule: EmphasisRule {
+        if bold == .ties { return .ties }
+        return style.isPlain ? .ranks : .best
+    }
 }
 
 extension Leaders {

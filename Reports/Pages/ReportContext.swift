@@ -272,8 +272,8 @@ extension ReportContext {
 
     /// The end of the range that all variants are stuck at, unless they differ significantly.
     private func rangeEnd(_ metric: MetricInfo) -> RangeEnd? {
-        let best = leaders[metric.id]?.variantIDs.count ?? 0
-        guard best == 0 || best == rankedVariants(in: metric).count else { return nil }
+        let leaderCount = leaders[metric.id]?.variantIDs.count ?? 0
+        guard leaderCount == 0 || leaderCount == rankedVariants(in: metric).count else { return nil }
         let means = content.variants.compactMap { group($0, metric)?.summary.mean }
         return RangeEnd.reached(by: means, range: metric.range)
     }
@@ -282,8 +282,9 @@ extension ReportContext {
     func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ suffix: String = "") -> String?
     {
         // `explain` reads a single run, which does not know the samples that variants of other runs lack.
-        let isOfSeveral = content.sources != nil && grid.usesSharedSamples(variant.id, in: metric)
-        guard !isOfSeveral || table == "videos", let source = content.source(of: variant, metric) else {
+        let dependsOnOtherRuns = content.sources != nil && grid.usesSharedSamples(variant.id, in: metric)
+        guard !dependsOnOtherRuns || table == "videos", let source = content.source(of: variant, metric)
+        else {
             return nil
         }
         return "\(source.shownName):\(table):\(source.title)/\(metric.id)\(suffix)"

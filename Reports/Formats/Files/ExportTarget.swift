@@ -1,7 +1,9 @@
 import Foundation
 
-/// The files that an export is about to write. It tells from the folder's record whether they hold full results or only a
-/// trial.
+/// The files that an export is about to write.
+///
+/// A trial is a run on only some of the samples, and its export must not silently replace one of full results. The folder's
+/// record of written files says which of the two a file holds.
 package struct ExportTarget {
     private let url: URL
     private let paths: [String]

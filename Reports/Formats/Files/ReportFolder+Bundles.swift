@@ -4,6 +4,9 @@ import Foundation
 
 // Manages the files that outlast a report: copies of images and videos, and the databases of a bundle. An update removes them
 // only if it explicitly asks for that.
+//
+// A bundle is an exported report that can be passed on with its data. The record (`header` and `entries`) lists the files that
+// i2vbench has written to the folder.
 extension ReportFolder {
     /// Whether an experiment keeps its own report here.
     package var isOfResults: Bool { header.isResults == true }

@@ -4,6 +4,9 @@ import Foundation
 import Hashing
 
 // Protects the files that a user has edited: they are renamed or moved aside instead of being replaced.
+//
+// The folder's record (`entries`) has the hash with which each file was written. If `report.md` has another hash now, it
+// becomes `report.md.edited`, and the pictures that it shows are preserved with it.
 extension ReportFolder {
     static func isPicture(_ path: String) -> Bool {
         [".svg", ".png", ".gif"].contains(where: path.hasSuffix)
@@ -12,16 +15,24 @@ extension ReportFolder {
     /// Renames an edited file to `NAME.edited`. A page or a figure keeps the pictures that it shows.
     func setAsideIfEdited(_ path: String) throws {
         if entries[path]?.isUnproven == true, exists(path) { return try setAsideUnproven(path) }
-        guard let entry = entries[path], let written = entry.sha256.map({ [$0] }) ?? entry.pending,
-            exists(path), !written.contains(hash(of: path) ?? ""),
-            !written.contains(where: hashesWithOtherLineEndings(of: path).contains)
-        else { return }
+        guard isEdited(path) else { return }
 
         let copy = freeName { "\(path).\($0)" }
         try Self.translating(file(copy)) { try FileManager.default.moveItem(at: file(path), to: file(copy)) }
         if [".md", ".tex", ".html"].contains(where: path.hasSuffix) { try keepPictures(shownBy: copy) }
         recordAsKept(copy)
         note?(.routine("\(file(path).relativePath) was edited; that version is kept as \(copy)"))
+    }
+
+    /// Whether a recorded file has other contents than i2vbench has written, apart from its line endings.
+    private func isEdited(_ path: String) -> Bool {
+        guard let entry = entries[path] else { return false }
+        // If a process was killed while it replaced the file, both the old and the new contents are ours.
+        let writtenHashes = entry.sha256.map { [$0] } ?? entry.pending
+        guard let writtenHashes, exists(path) else { return false }
+
+        if writtenHashes.contains(hash(of: path) ?? "") { return false }
+        return !writtenHashes.contains(where: hashesWithOtherLineEndings(of: path).contains)
     }
 
     /// Moves a file without a recorded hash into `replaced/`, because the user may have edited or even written it.

@@ -4,6 +4,10 @@ import Foundation
 import Hashing
 
 // Writes excerpts into a folder. An excerpt is a single page, table or figure that is exported from a report.
+//
+// The folder's record (`entries`) lists each written file with its hash and its origin: the plan or command that wrote it.
+// Several origins can share a folder, and each removes only its own files. A file that is not in the record is foreign. It
+// belongs to the user, and is never overwritten.
 extension ReportFolder {
     /// Returns the plans or commands that wrote the files which writing these excerpts would replace or remove.
     package func origins(ofExcerpts names: [String]) -> [Origin] {
@@ -58,9 +62,10 @@ extension ReportFolder {
         let origin = Origin("`\(command)` for \(name)")
         return try update(output.folder, replacing: [.excerpts], origin: origin, note: note) { folder in
             folder.adoptPage(name, replacedBy: pictures)
-            let harmless = [[], contents].map { SHA256.hex(of: $0) }
+            // A foreign file may be replaced only if it is empty, or already has the new contents.
+            let replaceableHashes = [[], contents].map { SHA256.hex(of: $0) }
             if folder.isForeign(name) {
-                guard harmless.contains(folder.hash(of: name) ?? "") else {
+                guard replaceableHashes.contains(folder.hash(of: name) ?? "") else {
                     throw ReportError.incomparable(
                         what: output.url.relativePath,
                         expected: "a new file, or one that i2vbench has exported",
@@ -110,8 +115,8 @@ extension ReportFolder {
 
         let newHashes = newPictures.map { SHA256.hex(of: $0.bytes) }
         for picture in page.pictures where entries[picture] == nil {
-            guard let found = hash(of: picture) else { continue }
-            let versions = [found] + hashesWithOtherLineEndings(of: picture)
+            guard let currentHash = hash(of: picture) else { continue }
+            let versions = [currentHash] + hashesWithOtherLineEndings(of: picture)
             if versions.contains(where: {
                 StandalonePage.isName(picture, ofContents: $0) || newHashes.contains($0)
             }) {
@@ -144,14 +149,14 @@ extension ReportFolder {
     private func noteLosses(among earlier: [Entry], changed: [String]) {
         for group in earlier.grouped(by: \.origin?.id) {
             let paths = group.map(\.path)
-            let left = paths.filter { !renewed.contains($0) }
+            let notRewritten = paths.filter { !renewed.contains($0) }
             guard let other = group[0].origin, !isOwn(group[0]) else {
                 // Images in a subfolder are not mentioned, because a figure that stays may just lose single images.
-                let gone = left.filter { !$0.contains("/") }
-                if !gone.isEmpty {
+                let removed = notRewritten.filter { !$0.contains("/") }
+                if !removed.isEmpty {
                     note?(
                         .routine(
-                            "\(url.relativePath): removed \(WrittenExcerpts.list(gone)), which the plan no longer lists"
+                            "\(url.relativePath): removed \(WrittenExcerpts.list(removed)), which the plan no longer lists"
                         ))
                 }
                 continue
@@ -170,10 +175,10 @@ extension ReportFolder {
                         "\(url.relativePath): replaced \(WrittenExcerpts.list(replaced)), which came from \(source); "
                             + "to keep both, give one of them another name"))
             }
-            if !left.isEmpty {
+            if !notRewritten.isEmpty {
                 note?(
                     .warning(
-                        "\(url.relativePath): \(WrittenExcerpts.list(left)) came from \(source), and may be outdated"
+                        "\(url.relativePath): \(WrittenExcerpts.list(notRewritten)) came from \(source), and may be outdated"
                     ))
             }
         }

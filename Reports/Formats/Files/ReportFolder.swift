@@ -5,7 +5,14 @@ import Hashing
 
 /// The folder of a report, with a record of the files that i2vbench has written there.
 ///
-/// Every file of a report goes through this type. It replaces and removes only recorded files that nobody has edited.
+/// Every file of a report goes through this type. It replaces and removes only recorded files that nobody has edited. A file
+/// that is not in the record is called foreign, and belongs to the user.
+///
+/// `update` makes every change in these steps:
+/// 1. It locks the folder and reads the record, which has an `Entry` with a hash for each file.
+/// 2. The caller writes its files. Each is added to the record first, so that it is still known as ours after a crash. An
+///   edited file is renamed instead of being overwritten.
+/// 3. `finish` removes the earlier files that were not written again, and saves the record.
 package final class ReportFolder {
     /// Files that are replaced together.
     package enum Group: String, Codable, CaseIterable, Sendable {

@@ -156,12 +156,13 @@ package struct SweepDocument {
     ///   - page: the name of a test set's first page.
     ///   - ofTestSet: the name of its details.
     private func links(details: String, page: String, ofTestSet: String) -> FirstPage.Links {
-        let only = hasOneTestSet ? parts[0] : nil
+        let onlyPart = hasOneTestSet ? parts[0] : nil
         return FirstPage.Links(
-            details: only.map { "\($0.folder)/\(ofTestSet)" } ?? details,
+            details: onlyPart.map { "\($0.folder)/\(ofTestSet)" } ?? details,
             categories: { "\(part(named: $0).folder)/\(ofTestSet)\(FirstPage.Links.categoriesAnchor)" },
             testSet: { "\(part(named: $0).folder)/\(page)" },
-            files: only.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] } ?? [],
+            files: onlyPart.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] }
+                ?? [],
             publishedTable: { testSet, table in
                 let isMarkdown = page == MarkdownRenderer().fileName
                 let path =
@@ -242,12 +243,12 @@ package struct SweepDocument {
             for part in parts {
                 table.groupStarts.append(table.rows.count)
                 // Each test set rounds a metric as its own report does.
-                let ownMetrics = metrics.map { metric in
+                let metricsOfTestSet = metrics.map { metric in
                     part.context.scoredMetrics.first { $0.id == metric.id } ?? metric
                 }
                 table.rows += part.context.content.variants.map { variant in
                     [Table.Cell(part.name)] + names(variant)
-                        + ownMetrics.map { part.context.cell($0, variant) }
+                        + metricsOfTestSet.map { part.context.cell($0, variant) }
                 }
             }
         }

@@ -3,7 +3,9 @@ import Foundation
 
 /// Recognises the files of a report in a results folder without a record: one of an earlier version, or a copy without hidden files.
 ///
-/// They must make way for the next report, but they are only set aside. In any other folder, an unrecorded file is the user's.
+/// The record is the hidden file that lists what i2vbench has written. Without it, a file is recognised by its name and by
+/// typical text, such as the header of `scores.csv`. That is no proof, so the next report moves such files aside instead of
+/// deleting them. In any other folder, an unrecorded file is the user's.
 struct UnrecordedReport {
     private typealias Entry = ReportFolder.Entry
 
@@ -33,27 +35,31 @@ struct UnrecordedReport {
         let isSweep = starts("details.md", "# ") && contains("details.md", "\n## Suites\n")
         let hasCompanion = hasJSON || hasHTML || isSweep || names(in: "tables").contains(".written-markdown")
 
-        var found: [Entry] = []
-        if hasJSON { found.append(Entry(path: "report.json", group: .json)) }
-        if contains("compare.json", "\"i2vbench.comparison\"") { found += entries(["compare.json"], .json) }
-        if hasHTML { found.append(Entry(path: "report.html", group: .html)) }
+        var recognised: [Entry] = []
+        if hasJSON { recognised.append(Entry(path: "report.json", group: .json)) }
+        if contains("compare.json", "\"i2vbench.comparison\"") {
+            recognised += entries(["compare.json"], .json)
+        }
+        if hasHTML { recognised.append(Entry(path: "report.html", group: .html)) }
         for name in ["report.md", "details.md"] where starts(name, "# ") {
             let isOurs = hasCompanion || contains(name, "**Code:** i2vbench")
-            if isOurs { found.append(Entry(path: name, group: .markdown)) }
+            if isOurs { recognised.append(Entry(path: name, group: .markdown)) }
         }
-        if hasJSON || !latexTables.isEmpty { found.append(Entry(path: "report.tex", group: .latex)) }
+        if hasJSON || !latexTables.isEmpty { recognised.append(Entry(path: "report.tex", group: .latex)) }
         if starts("scores.csv", "suite,suite_version,variant,") {
-            found += entries(["scores.csv", "scores.xlsx"], .csv)
+            recognised += entries(["scores.csv", "scores.xlsx"], .csv)
         }
-        if starts("aggregates.csv", "variant,metric,category,") { found += entries(["aggregates.csv"], .csv) }
+        if starts("aggregates.csv", "variant,metric,category,") {
+            recognised += entries(["aggregates.csv"], .csv)
+        }
         if starts(EventSummary.fileName, "variant,sample,seed,kind,") {
-            found += entries([EventSummary.fileName], .csv)
+            recognised += entries([EventSummary.fileName], .csv)
         }
         if isSweep || names(in: "").contains("store.sqlite") {
             let tables = names(in: "").filter { $0.wholeMatch(of: #/table-[1235]\.(md|tex)/#) != nil }
-            found += entries(tables.filter { contains($0, "ConsistI2V") }, .paperTables)
+            recognised += entries(tables.filter { contains($0, "ConsistI2V") }, .paperTables)
         }
-        return found
+        return recognised
     }
 
     private var pictures: [Entry] {
@@ -80,15 +86,15 @@ struct UnrecordedReport {
             return ([list] + names.map(String.init)).filter { !$0.contains("/") }.map { "tables/\($0)" }
         }
         // A Markdown table has the name of its LaTeX version, or was listed.
-        let twins = latexTables.map { "\($0.dropLast(3))md" }.filter { contains($0, "\n| ") }
+        let markdownVersions = latexTables.map { "\($0.dropLast(3))md" }.filter { contains($0, "\n| ") }
         return entries(latexTables, .latex) + entries(listed(in: ".written"), .tables)
-            + entries(listed(in: ".written-markdown") + twins, .markdownTables)
+            + entries(listed(in: ".written-markdown") + markdownVersions, .markdownTables)
     }
 
     private var exports: [Entry] {
-        var found = entries([FramesCSV.fileName].filter { starts($0, FramesCSV.header) }, .frames)
+        var recognised = entries([FramesCSV.fileName].filter { starts($0, FramesCSV.header) }, .frames)
         let statistics = paths(in: "statistics").filter { $0.contains(#//[0-9]{1,3}-.*-f[iv]d-.*\.npz$/#) }
-        found += entries(statistics, .npz)
+        recognised += entries(statistics, .npz)
 
         let ending = "_eval_results.json"
         for results in paths(in: "vbench")
@@ -99,9 +105,10 @@ struct UnrecordedReport {
                 return path.contains(#/-[0-9]+(\.[^.]+)?$/#)
                     && (try? FileManager.default.destinationOfSymbolicLink(atPath: file)) != nil
             }
-            found += entries([results, "\(stem)_full_info.json", "\(stem)_submission.zip"] + links, .vbench)
+            recognised += entries(
+                [results, "\(stem)_full_info.json", "\(stem)_submission.zip"] + links, .vbench)
         }
-        return found
+        return recognised
     }
 
     private func entries(_ paths: [String], _ group: ReportFolder.Group) -> [Entry] {

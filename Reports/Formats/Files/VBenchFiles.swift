@@ -104,12 +104,12 @@ package struct VBenchFiles: Sendable {
                 })
             else { continue }
             let names = VBenchDimension.all.map(\.name)
-            let ownExport = Export(
+            let submission = Export(
                 variant: export.variant, mode: export.mode, stem: export.stem,
                 values: export.values.filter { names.contains($0.dimension) })
             let resultsName = "\((export.stem as NSString).lastPathComponent)_eval_results.json"
-            var entries = [(name: resultsName, text: try results(ownExport))]
-            let warnings = warnings(about: ownExport)
+            var entries = [(name: resultsName, text: try results(submission))]
+            let warnings = warnings(about: submission)
             if !warnings.isEmpty { entries.append(("WARNINGS.txt", warnings.joined(separator: "\n") + "\n")) }
             try folder.write(ArchiveWriter.zip(entries), as: "\(export.stem)_submission.zip", in: .vbench)
         }
@@ -169,19 +169,20 @@ package struct VBenchFiles: Sendable {
     }
 
     private func results(_ export: Export) throws -> String {
-        var found: [String: JSONList] = [:]
+        var resultsByDimension: [String: JSONList] = [:]
         for (dimension, values) in export.values {
             let videos = values.videos.map { result($0, dimension) }
-            found[dimension] =
+            resultsByDimension[dimension] =
                 dimension == "camera_motion"
                 ? [values.mean, movements(values.videos.map(\.score)), videos] : [values.mean, videos]
         }
-        return try CanonicalJSON.text(found, .readable) + "\n"
+        return try CanonicalJSON.text(resultsByDimension, .readable) + "\n"
     }
 
     /// Returns VBench's entry for one video. Its fields differ between dimensions.
     private func result(_ video: VBenchValues.Video, _ dimension: String) -> JSONObject {
-        let (score, value) = (video.score, video.value)
+        let score = video.score
+        let value = video.value
         let terms = Double(score.terms ?? 1)
         // VBench's files have the mean of imaging quality on a scale to 1 and the videos on one to 100.
         let scale = dimension == "imaging_quality" ? 100.0 : 1
@@ -197,9 +198,11 @@ package struct VBenchFiles: Sendable {
             entry["cor_num_per_video"] = value
         case "color": entry["cur_success_frame_rate"] = value
         case "background_consistency":
-            (entry["video_sim"], entry["cnt_per_video"]) = (value * terms, terms)
+            entry["video_sim"] = value * terms
+            entry["cnt_per_video"] = terms
         case "object_class", "scene", "multiple_objects":
-            (entry["success_frame_count"], entry["frame_count"]) = ((value * terms).rounded(), terms)
+            entry["success_frame_count"] = (value * terms).rounded()
+            entry["frame_count"] = terms
         case "i2v_subject", "i2v_background": entry["image_path"] = samples[score.video.sample]?.image
         case "camera_motion":
             entry["prompt_type"] = movement(score.video.sample)?.rawValue
@@ -251,17 +254,18 @@ package struct VBenchFiles: Sendable {
     /// The labels of a sample, where VBench's list has them.
     private func auxiliaryInformation(of sample: String, for dimensions: [String]) -> JSONObject {
         let objects = samples[sample]?.objects ?? []
-        let ownLabels = labels[sample]
+        let sampleLabels = labels[sample]
         var result: JSONObject = [:]
         for dimension in dimensions {
             switch dimension {
             case "object_class", "multiple_objects":
                 result[dimension] = objects.isEmpty ? nil : ["object": objects.joined(separator: " and ")]
             case "scene": result[dimension] = samples[sample]?.scene.map { ["scene": ["scene": $0]] }
-            case "color": result[dimension] = ownLabels?.color.map { [dimension: $0] }
-            case "appearance_style": result[dimension] = ownLabels?.style.map { [dimension: $0] }
+            case "color": result[dimension] = sampleLabels?.color.map { [dimension: $0] }
+            case "appearance_style": result[dimension] = sampleLabels?.style.map { [dimension: $0] }
             case "spatial_relationship":
-                guard let pair = SemanticLabels.pair(in: objects), let relationship = ownLabels?.relationship
+                guard let pair = SemanticLabels.pair(in: objects),
+                    let relationship = sampleLabels?.relationship
                 else {
                     continue
                 }

@@ -151,18 +151,20 @@ struct LaTeXTable {
     /// Returns the width of some columns, in points.
     private func width(_ indices: [Int], at size: Size) -> Double {
         indices.reduce(-2 * size.gap) {
-            $0 + (room($1, at: size) ?? columns[$1].width * size.em) + 2 * size.gap
+            $0 + (wrappedWidth($1, at: size) ?? columns[$1].width * size.em) + 2 * size.gap
         }
     }
 
     /// Returns the width in points of a column whose text wraps, or nil for any other. It gets its share of the width that the
     /// other columns leave, and at most what one line needs.
-    private func room(_ column: Int, at size: Size) -> Double? {
+    private func wrappedWidth(_ column: Int, at size: Size) -> Double? {
         guard let text = columns[column].text else { return nil }
-        let taken = columns.reduce(0) { $0 + ($1.text == nil ? $1.width * size.em : 0) + 2 * size.gap }
+        let fixedWidth = columns.reduce(0) { $0 + ($1.text == nil ? $1.width * size.em : 0) + 2 * size.gap }
         let letters = columns.filter { $0.text != nil }.reduce(0) { $0 + min($1.letters, 90) }
-        let share = (Self.textWidth - taken) * Double(min(columns[column].letters, 90)) / Double(letters)
-        return max(columns[column].word * size.em, min(text * size.em, max(share, 0.3 * Self.textWidth)))
+        let proportionalWidth =
+            (Self.textWidth - fixedWidth) * Double(min(columns[column].letters, 90)) / Double(letters)
+        return max(
+            columns[column].word * size.em, min(text * size.em, max(proportionalWidth, 0.3 * Self.textWidth)))
     }
 
     /// Splits the table into pages, and returns the tabulars of each. Columns are divided into groups that fit the width, and
@@ -180,9 +182,9 @@ struct LaTeXTable {
         /// The number of lines of each row after wrapping.
         let heights = table.rows.map { row in
             columns.indices.reduce(1) { most, column in
-                guard let room = room(column, at: size) else { return most }
+                guard let wrappedWidth = wrappedWidth(column, at: size) else { return most }
                 let text = (row[column].plain + row[column].suffix).ems * size.em
-                return max(most, Int((text / room * 1.2).rounded(.up)))
+                return max(most, Int((text / wrappedWidth * 1.2).rounded(.up)))
             }
         }
         guard groups.count * heights.reduce(0, +) > Self.pageRows else {
@@ -204,7 +206,7 @@ struct LaTeXTable {
     /// Renders some rows and columns. The tabular is centred, so that one a little wider than the text overhangs evenly.
     private func tabular(_ indices: [Int], _ rows: Range<Int>, at size: Size) -> String {
         let specification = indices.map { column in
-            room(column, at: size).map { "p{\(Int($0.rounded(.up)))pt}" } ?? columns[column].alignment
+            wrappedWidth(column, at: size).map { "p{\(Int($0.rounded(.up)))pt}" } ?? columns[column].alignment
         }.joined()
         let header = indices.map { column in
             let lines = columns[column].heading.map { table.columns[column].latex ?? LaTeXText.escaped($0) }
@@ -237,7 +239,8 @@ struct LaTeXTable {
 
     static func cell(_ cell: Table.Cell) -> String {
         let text = cell.latex ?? LaTeXText.inline(cell.spans.map(withMinus))
-        let (remarks, margin) = (cell.remarks, cell.remarks.margin)
+        let remarks = cell.remarks
+        let margin = cell.remarks.margin
         // Intervals are set as subscripts.
         let spread = margin.map {
             $0.showsEnds ? "$_{[\($0.lower),\\,\($0.upper)]}$" : "$_{\\pm \($0.halfWidth)}$"

@@ -90,8 +90,11 @@ package struct MarkdownRenderer: DocumentRenderer {
         let text = inline(cell.spans, inTable: true)
         // GitHub removes the tag `u`.
         let marked =
-            cell.emphasis == .runnerUp
-            ? "<ins>\(text)</ins>" : cell.emphasis == .best ? "**\(text)**" : "*\(text)*"
+            switch cell.emphasis {
+            case .runnerUp: "<ins>\(text)</ins>"
+            case .best: "**\(text)**"
+            case .second, .none: "*\(text)*"
+            }
         return marked + MarkdownText.escaped(cell.suffix, also: "|")
     }
 

@@ -57,10 +57,11 @@ struct PlainLaTeXTable {
     var float: LaTeXRenderer.Float {
         let fitsColumn = layout(within: .column).map { $0.size >= 8 } == true
         let room = table.width ?? (fitsColumn ? .column : .full)
-        // Unless the user has chosen, the table should suit both styles.
-        let forBoth = table.width == nil && !fitsColumn ? layout(within: .neurips) : nil
-        let fitting = forBoth ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
-        let layout = withFewestLines(fitting, within: forBoth == nil ? room : .neurips)
+        // Without a chosen width, a table that needs more than one column of CVPR's style should also fit NeurIPS's page, which
+        // is narrower than CVPR's full width.
+        let neuripsLayout = table.width == nil && !fitsColumn ? layout(within: .neurips) : nil
+        let fitting = neuripsLayout ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
+        let layout = withFewestLines(fitting, within: neuripsLayout == nil ? room : .neurips)
         let caption =
             table.latexForms.title(otherwise: table.title.map(\.plain).joined())
             + LaTeXText.caption(table.details.map(\.plain).joined())

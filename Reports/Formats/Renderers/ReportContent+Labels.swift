@@ -6,21 +6,21 @@ extension ReportContent {
     var usedWeights: [Records.Provenance?] {
         // The small model's files count as demo weights, but it has a caveat of its own.
         let hasSmallModel = variants.contains { $0.standIn == .small }
-        let ofFiles = provenance.weights.map(\.weightClass).filter { $0 != .demo || !hasSmallModel }
-        return variants.map(\.namedWeights) + metrics.map(\.weights) + curves.map(\.weights) + ofFiles
+        let weightsOfFiles = provenance.weights.map(\.weightClass).filter { $0 != .demo || !hasSmallModel }
+        return variants.map(\.namedWeights) + metrics.map(\.weights) + curves.map(\.weights) + weightsOfFiles
     }
 
     /// Says which numbers come from demo or synthetic weights, and what follows from that; empty if none do.
     var weightsLabel: [Span] {
         let used = usedWeights
-        let found = Records.Provenance.warnings.filter(used.contains)
-        guard !found.isEmpty else { return [] }
+        let usedKinds = Records.Provenance.warnings.filter(used.contains)
+        guard !usedKinds.isEmpty else { return [] }
         let isMixed = Set(used.compactMap(\.self)).count > 1
-        let kinds = found.map { kind in
+        let kinds = usedKinds.map { kind in
             let users = users(of: kind)
             return kind.words + (isMixed && !users.isEmpty ? " (\(users.joined(separator: ", ")))" : "")
         }
-        let meanings = found.map {
+        let meanings = usedKinds.map {
             $0 == .synthetic
                 ? "The numbers only show that the program works."
                 : "The numbers show how the program works; do not compare them with published ones."

@@ -127,13 +127,14 @@ struct DriftChart: Drawing {
             width: width, height: legend.bottom + rowHeight * Double(isStacked ? panels.count : 1) + 6)
         legend.draw(on: &canvas)
 
-        let whole = 66...width - 30
+        let fullSpan = 66...width - 30
         let halves = [
-            whole.lowerBound...0.58 * width, min(0.58 * width + 70, whole.upperBound)...whole.upperBound,
+            fullSpan.lowerBound...0.58 * width,
+            min(0.58 * width + 70, fullSpan.upperBound)...fullSpan.upperBound,
         ]
         for (index, panel) in panels.enumerated() {
             let top = legend.bottom + 32 + (isStacked ? rowHeight * Double(index) : 0)
-            let span = isStacked || panels.count == 1 ? whole : halves[index]
+            let span = isStacked || panels.count == 1 ? fullSpan : halves[index]
             draw(panel, across: span, down: top...top + height, on: &canvas)
         }
         return canvas

@@ -316,9 +316,9 @@ struct FactorHeatMap: Drawing {
             canvas.text(
                 level.name, x: left + (Double(index) + 0.5) * width, y: Self.top - 8, anchor: .middle)
         }
-        let found = values.joined().compactMap(\.self)
-        let lowest = found.min() ?? 0
-        let range = (found.max() ?? 0) - lowest
+        let presentValues = values.joined().compactMap(\.self)
+        let lowest = presentValues.min() ?? 0
+        let range = (presentValues.max() ?? 0) - lowest
         for (row, level) in rows.levels.enumerated() {
             let y = Self.top + Double(row) * height
             canvas.text(level.name, x: left - 10, y: y + height / 2 + 4, anchor: .end)

@@ -127,11 +127,12 @@ struct IntervalChart: Drawing {
         var entries = used.map { Style($0) }.uniqued(by: \.meaning).map {
             LegendEntry(text: $0.meaning, style: $0)
         }
-        let bare = drawn.filter { $0.interval == nil }.map(\.metric).uniqued()
-        if !bare.isEmpty {
+        let metricsWithoutInterval = drawn.filter { $0.interval == nil }.map(\.metric).uniqued()
+        if !metricsWithoutInterval.isEmpty {
             entries.append(
                 LegendEntry(
-                    text: "no interval drawn: " + Phrase.list(bare.map(\.shortTitle), atMost: 3, of: "metric")
+                    text: "no interval drawn: "
+                        + Phrase.list(metricsWithoutInterval.map(\.shortTitle), atMost: 3, of: "metric")
                 ))
         }
         let left = 34.0
@@ -159,9 +160,10 @@ struct IntervalChart: Drawing {
             let middle = (span.lowerBound + span.upperBound) / 2
             return canvas.text(point.text, x: middle + 5, y: y - 8, style: .value)
         }
-        let reach = points[row].compactMap(\.self).flatMap { $0.ends + [$0.margin ?? 0] }.map(abs).max() ?? 0
+        let largestMagnitude =
+            points[row].compactMap(\.self).flatMap { $0.ends + [$0.margin ?? 0] }.map(abs).max() ?? 0
         func x(_ value: Double) -> Double {
-            let fraction = reach > 0 ? 0.5 + point.metric.sign * value / reach / 2 : 0.5
+            let fraction = largestMagnitude > 0 ? 0.5 + point.metric.sign * value / largestMagnitude / 2 : 0.5
             return span.lowerBound + fraction * (span.upperBound - span.lowerBound)
         }
         if let margin = point.margin {
@@ -176,8 +178,10 @@ struct IntervalChart: Drawing {
         // The text of a difference stays clear of the line at zero.
         let isNearZero = abs(centre - x(0)) < 30
         let isLeft = centre <= x(0)
+        let outwardShift: Double = isLeft ? -5 : 5
+        let outwardAnchor: Canvas.Anchor = isLeft ? .end : .start
         canvas.text(
-            point.text, x: isNearZero ? centre + (isLeft ? -5 : 5) : centre, y: y - 8,
-            anchor: isNearZero ? (isLeft ? .end : .start) : .middle, style: .value)
+            point.text, x: isNearZero ? centre + outwardShift : centre, y: y - 8,
+            anchor: isNearZero ? outwardAnchor : .middle, style: .value)
     }
 }

@@ -51,21 +51,27 @@ struct ScatterChart: Drawing {
 
     /// Labels the points of the front. A label moves up or down where it would overlap another.
     private func drawNames(_ positions: [(x: Double, y: Double)], on canvas: inout Canvas) {
-        var taken: [(left: Double, right: Double, y: Double)] = []
+        var placedLabels: [(left: Double, right: Double, y: Double)] = []
         for index in front {
             let (x, y) = positions[index]
             let width = ChartStyle.width(of: points[index].name, size: 11) + 4
-            let isLate = x + 10 + width > canvas.width - 30
-            let left = isLate ? x - 10 - width : x + 10
-            // A front falls to the right: the free side is above it, and below where names stand to the left.
-            let heights = [y - 9, y + 17, y - 23, y + 31, y - 37].map { isLate ? 2 * y + 8 - $0 : $0 }
-            let free = heights.first { candidate in
-                !taken.contains { $0.left < left + width && left < $0.right && abs($0.y - candidate) < 13 }
+            let isNearRightEdge = x + 10 + width > canvas.width - 30
+            let left = isNearRightEdge ? x - 10 - width : x + 10
+            // The front falls towards the right, so a label to the right of its point is tried above it first. Near the right
+            // edge the label stands to the left, and the heights are mirrored so that it is tried below first.
+            let heights = [y - 9, y + 17, y - 23, y + 31, y - 37].map {
+                isNearRightEdge ? 2 * y + 8 - $0 : $0
             }
-            let height = free ?? heights[0]
-            taken.append((left, left + width, height))
+            let freeHeight = heights.first { candidate in
+                !placedLabels.contains {
+                    $0.left < left + width && left < $0.right && abs($0.y - candidate) < 13
+                }
+            }
+            let height = freeHeight ?? heights[0]
+            placedLabels.append((left, left + width, height))
             canvas.text(
-                points[index].name, x: isLate ? x - 10 : x + 10, y: height, anchor: isLate ? .end : .start,
+                points[index].name, x: isNearRightEdge ? x - 10 : x + 10, y: height,
+                anchor: isNearRightEdge ? .end : .start,
                 style: .value)
         }
     }

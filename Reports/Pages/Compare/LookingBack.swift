@@ -78,7 +78,7 @@ package struct LookingBack {
     package static func changedVerdicts(from before: Report, to after: Report) -> [ChangedVerdict] {
         let old = MainTable(whole: before).testSets[0]
         let new = MainTable(whole: after).testSets[0]
-        var found: [ChangedVerdict] = []
+        var changed: [ChangedVerdict] = []
         for metric in new.metrics {
             guard let oldMetric = old.metrics.first(where: { $0.id == metric.id }) else { continue }
             let marked =
@@ -89,14 +89,14 @@ package struct LookingBack {
                 let earlier = words(for: old.test(change, oldMetric))
                 let later = words(for: new.test(change, metric))
                 guard earlier != later else { continue }
-                found.append(
+                changed.append(
                     ChangedVerdict(
                         metric: metric.title, variant: new.labels[change.variant],
                         baseline: new.labels[change.baseline],
                         before: earlier, after: later))
             }
         }
-        return found
+        return changed
     }
 
     /// Returns a verdict in the words of the main table's legend.

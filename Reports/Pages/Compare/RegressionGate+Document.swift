@@ -18,18 +18,18 @@ extension RegressionGate {
         let pair = comparison.shown(checks[0].pair)
         func row(_ check: Check) -> [Table.Cell] {
             let metric = check.metric
-            let found = check.assessment
+            let test = check.assessment
             return [
                 Table.Cell(metric.titleWithUnit),
                 Table.Cell(
-                    NumberFormat.cell(found?.mean, of: metric), weights: [metric.weights]),
+                    NumberFormat.cell(test?.mean, of: metric), weights: [metric.weights]),
                 Table.Cell(
-                    NumberFormat.cell(found?.baselineMean, of: metric),
+                    NumberFormat.cell(test?.baselineMean, of: metric),
                     weights: [metric.weights]),
-                Table.Cell(NumberFormat.signed(found?.difference, of: metric)),
-                Table.Cell(NumberFormat.interval(found?.interval, of: metric)),
+                Table.Cell(NumberFormat.signed(test?.difference, of: metric)),
+                Table.Cell(NumberFormat.interval(test?.interval, of: metric)),
                 Table.Cell(check.samples.map(String.init) ?? NumberFormat.missing),
-                Table.Cell(found?.words ?? "not compared"),
+                Table.Cell(test?.words ?? "not compared"),
                 Table.Cell(check.outcome.rawValue, emphasis: check.outcome == .passed ? .none : .best),
             ]
         }

@@ -15,7 +15,8 @@ extension RunComparison {
             let variants = titles.compactMap { report.content.variant(called: $0)?.id }
             return ReportContext(report).caveatSentences(ResultScope(variants: variants, metrics: metrics)) {
                 caveat in
-                // The comparison has its own tests, and its own words for differences between its sides.
+                // This closure says which caveats to omit. Kept are facts about the scores, and defects of a single variant.
+                // The others concern rankings and pairs, for which the comparison has its own tests and words.
                 if case .found = caveat.kind { false } else { caveat.doubt?.isOfPair != false }
             }
         }

@@ -51,9 +51,10 @@ extension RunComparison {
     }
 
     private func section(_ pair: Pair) -> [Block] {
-        let ownFindings = findings.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
-        guard !ownFindings.isEmpty else { return [] }
-        let metrics = run.content.metrics.filter { metric in ownFindings.contains { $0.metric == metric.id } }
+        let pairFindings = findings.filter { $0.variantID == pair.variantID && $0.baseline == pair.baseline }
+        guard !pairFindings.isEmpty else { return [] }
+        let metrics = run.content.metrics.filter { metric in pairFindings.contains { $0.metric == metric.id }
+        }
         let names = shown(pair)
         let titles =
             names.variantID == names.baseline ? ["First", "Second"] : [names.variantID, names.baseline]
@@ -70,15 +71,15 @@ extension RunComparison {
             return .table(table.explained(nil))
         }
         let byCategory = metrics.compactMap { metric -> Block? in
-            let found = ownFindings.filter { $0.metric == metric.id && $0.category != nil }
-            return found.isEmpty
+            let categoryFindings = pairFindings.filter { $0.metric == metric.id && $0.category != nil }
+            return categoryFindings.isEmpty
                 ? nil
                 : table(
                     metric.titleWithUnit + " by category.", "Category",
-                    found.map { ($0.category ?? "", $0, metric) })
+                    categoryFindings.map { ($0.category ?? "", $0, metric) })
         }
         let all = metrics.compactMap { metric in
-            ownFindings.first { $0.metric == metric.id && $0.category == nil }
+            pairFindings.first { $0.metric == metric.id && $0.category == nil }
                 .map { (metric.titleWithUnit, $0, metric) }
         }
         return [

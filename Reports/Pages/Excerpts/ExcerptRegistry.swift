@@ -51,6 +51,9 @@ package struct ResultOutline {
 }
 
 /// All tables and figures that have a name. Plans are checked against it, and single tables are built from it.
+///
+/// An excerpt is a single table or figure that is exported from a report, for example with `--table effects`. Each `Entry`
+/// lists names, the `Need` that the experiment must meet for them, and the section of the report that builds the tables.
 package struct ExcerptRegistry {
     /// A condition that a table or figure needs, and that can be checked on a plan. The results may still leave the table
     /// empty.

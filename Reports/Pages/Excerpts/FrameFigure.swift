@@ -33,9 +33,10 @@ package struct FrameFigure: Excerpt {
         /// `Typical: “a fox runs”`
         var title: String {
             let text = prompt.map { "“\($0)”" } ?? choice.name
-            let seed = prompt != nil && choice.videos.contains { $0?.seed != nil && $0?.name == choice.name }
+            let namesSeed =
+                prompt != nil && choice.videos.contains { $0?.seed != nil && $0?.name == choice.name }
             return (choice.role.map { $0.rawValue.withCapital + ": " } ?? "") + text
-                + (seed ? ", \(choice.name)" : "")
+                + (namesSeed ? ", \(choice.name)" : "")
         }
     }
 
@@ -183,12 +184,12 @@ extension FrameFigure {
                     return sum + (titleLines + 2) * lineHeight + rows.reduce(0, +)
                 }
             }
-            var fitting = max(Self.smallestTile / 2, widest)
-            while fitting > Self.smallestTile,
-                height(tile: fitting, label: label, bands: bands) > PageWidth.tallest
-            { fitting -= 1 }
-            self.tile = fitting
-            self.height = height(tile: fitting, label: label, bands: bands)
+            var tileWidth = max(Self.smallestTile / 2, widest)
+            while tileWidth > Self.smallestTile,
+                height(tile: tileWidth, label: label, bands: bands) > PageWidth.tallest
+            { tileWidth -= 1 }
+            self.tile = tileWidth
+            self.height = height(tile: tileWidth, label: label, bands: bands)
         }
     }
 

@@ -1,6 +1,9 @@
 import Analysis
 
 /// The means as a paper prints them: a row for each variant, its levels, and a group of columns for each test set.
+///
+/// A level is a variant's value of something that the experiment varies, such as ✓ for FrameInit or `10` for `steps`. A measure
+/// is one metric of one test set. Quoted rows are copied from other papers, and come before ours.
 struct PlainResultsTable {
     /// A column of numbers.
     private struct Values {
@@ -106,7 +109,8 @@ struct PlainResultsTable {
         }
         let isRenamed = variants.contains { newName($0) != nil }
         // The titles of the other rows would show a hidden factor.
-        guard !levels.isEmpty && !isRenamed || !selection.hiddenFactors.isEmpty else { return titles }
+        let levelsCanReplaceTitles = !levels.isEmpty && !isRenamed
+        guard levelsCanReplaceTitles || !selection.hiddenFactors.isEmpty else { return titles }
 
         let models = variants.map { variant -> String in
             guard hasLevels(variant) else { return variant.title }
@@ -153,10 +157,10 @@ struct PlainResultsTable {
 
     private func cell(_ measure: MainTable.Measure, _ variant: Variant) -> Table.Cell {
         let context = main.context(of: measure)
-        guard let ownVariant = context.variantsByID[variant.id] else {
+        guard let variantOfTestSet = context.variantsByID[variant.id] else {
             return Table.Cell(NumberFormat.missing)
         }
-        var cell = context.cell(measure.metric, ownVariant)
+        var cell = context.cell(measure.metric, variantOfTestSet)
         if style.hasMarks {
             cell.remarks.other = Self.withoutDegrees(main.mark(measure, variant)?.suffix ?? "")
         }

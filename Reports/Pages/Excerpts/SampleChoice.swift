@@ -75,7 +75,13 @@ package struct SampleChoice {
     package func sample(_ role: Role) -> Sample? {
         let ordered = worstFirst
         guard !ordered.isEmpty else { return nil }
-        var sample = ordered[role == .worst ? 0 : role == .best ? ordered.count - 1 : (ordered.count - 1) / 2]
+        let position =
+            switch role {
+            case .worst: 0
+            case .best: ordered.count - 1
+            case .typical: (ordered.count - 1) / 2
+            }
+        var sample = ordered[position]
         sample.role = role
         return sample
     }
@@ -157,8 +163,8 @@ package struct SampleChoice {
         let weights = Provenance.warning(context.content.variants.map(\.namedWeights)).map {
             "Made with \($0.words)."
         }
-        let ofRanking = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }
+        let scoringWarning = Provenance.warning(rankingWeights).map { "Scored with \($0.words)." }
         let status = context.content.provenance.testSetStatus?.caution.map { $0.withCapital + "." }
-        return (sentences + [weights ?? ofRanking, status].compactMap(\.self)).joined(separator: " ")
+        return (sentences + [weights ?? scoringWarning, status].compactMap(\.self)).joined(separator: " ")
     }
 }

@@ -1,6 +1,8 @@
 import Analysis
 
-// The captions and notes of plain tables.
+// The captions and notes of plain tables, which are tables in the style of a paper. The caption states N, the scale and the
+// marks. The note below has the caveats: facts that change the meaning of the numbers. Sentences that only say how the numbers
+// were made are kept apart as `protocolNotes`, which LaTeX prints as comments.
 extension SelectedResults {
     /// Completes the caption of a plain table, and gives it the caveats of its scope.
     static func completed(_ layout: Table, of parts: [Part]) -> Table {

@@ -1,6 +1,8 @@
 import Analysis
 
 /// The reports of some test sets under one selection. Single tables and figures are taken from them.
+///
+/// A selection is the user's choice of variants, metrics and names. The plain style prints a table as a paper would.
 package struct SelectedResults {
     package struct TestSet {
         /// The name that a caption prints.
@@ -36,11 +38,11 @@ package struct SelectedResults {
     /// - Parameter testSets: at least one, each with some of the selected variants.
     package init(_ testSets: [TestSet], selection: Selection) {
         parts = testSets.map { testSet in
-            var ownSelection = selection
-            ownSelection.names.testSet = testSet.newName
+            var testSetSelection = selection
+            testSetSelection.names.testSet = testSet.newName
             return Part(
                 name: testSet.newName ?? testSet.name,
-                context: ReportContext(testSet.report.showing(ownSelection)),
+                context: ReportContext(testSet.report.showing(testSetSelection)),
                 quoted: testSet.quoted)
         }
         self.selection = selection
@@ -82,11 +84,11 @@ extension SelectedResults {
         let isAlwaysThere =
             ["main", "summary"].contains(name)
             || name == "ablation" && allVariants.count(where: \.competes) > 1
-        if style.isPlain,
-            isAlwaysThere
-                || ExcerptRegistry.tablesOfMeans.contains(name)
-                    && parts.contains(where: { document(ofTable: name, in: $0) != nil })
-        {
+        func isAvailableTableOfMeans() -> Bool {
+            ExcerptRegistry.tablesOfMeans.contains(name)
+                && parts.contains { document(ofTable: name, in: $0) != nil }
+        }
+        if style.isPlain, isAlwaysThere || isAvailableTableOfMeans() {
             return PlainResultsTable(name == "ablation" ? withoutRivals : self, name: name).excerpt
         }
         if name == FirstPage.tableName {
@@ -94,12 +96,12 @@ extension SelectedResults {
             return TableExcerpt([.init(page.tableDocument)])
         }
         let documents = parts.map { document(ofTable: name, in: $0) }
-        let found = zip(parts, documents).compactMap { part, document in
+        let tableParts = zip(parts, documents).compactMap { part, document in
             document.map { TableExcerpt.Part($0, testSet: parts.count > 1 ? part.name : nil) }
         }
-        var excerpt = TableExcerpt(found)
+        var excerpt = TableExcerpt(tableParts)
         excerpt.warnings = zip(parts, documents).filter { $1 == nil }.map { "\($0.0.name) has no such table" }
-        return found.isEmpty ? nil : excerpt
+        return tableParts.isEmpty ? nil : excerpt
     }
 
     /// Only the ablated model beside the real clips and controls, unless the user has chosen the rows.
@@ -163,9 +165,9 @@ extension SelectedResults {
         let omission = "Not shown: \(Phrase.list(missing, atMost: 3, of: part.context.noun))."
         // A chart of one metric has it in its name. Those called `grid` show motion, too.
         let metrics = part.context.content.metrics
-        var ownMetrics = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
-        if name.hasPrefix("grid-") { ownMetrics += metrics.filter(\.measuresMotion) }
-        var scope = ResultScope(metrics: ownMetrics.isEmpty ? nil : ownMetrics.map(\.id))
+        var chartMetrics = metrics.filter { name.hasSuffix("-" + FileSlug.text($0.id)) }
+        if name.hasPrefix("grid-") { chartMetrics += metrics.filter(\.measuresMotion) }
+        var scope = ResultScope(metrics: chartMetrics.isEmpty ? nil : chartMetrics.map(\.id))
         scope.pairs = drawing.contrasts.map { contrasts in
             Set(contrasts.flatMap { zip($0.variants, $0.baselines).map { Set([$0, $1]) } })
         }

@@ -3,6 +3,10 @@ import Statistics
 
 /// Finds the categories in which a variant gains or loses most, or in which a single model is weakest.
 ///
+/// A category is a named group of samples, such as `animals`. A `Column` holds one value for each sample. A category that
+/// differs significantly from the others in a column is called distinct, and is marked in the table. The leading column is the
+/// one that orders the table's rows.
+///
 /// Some category always has the largest loss. It counts as a finding only if a rank-sum test tells its samples from those of
 /// the other categories, after Bonferroni's correction over all categories, comparisons and metrics. These tests have a share of
 /// the report's error rate.
@@ -52,14 +56,15 @@ struct CategoryResults {
         }
         columns = columns.map(onCommonSamples)
         let tests = columns.map(pValues)
-        let count = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
-        // The page has chosen its metrics among all. A single model has no other tests.
-        let shown = Double(metrics.count) / Double(max(1, testSet.context.videoMetrics.count))
-        let share =
+        let testCount = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
+        // The correction also covers the metrics that the page does not show, because it has chosen among all. A single model
+        // has no other tests, so the categories get the test set's whole error rate.
+        let shownFraction = Double(metrics.count) / Double(max(1, testSet.context.videoMetrics.count))
+        let errorShare =
             testSet.context.report.ranking?.evidence.shares[.categories] ?? 1
             / Double(testSet.content.testSetCount)
         for index in columns.indices {
-            columns[index].pValues = tests[index].mapValues { $0 * count / (share * shown) }
+            columns[index].pValues = tests[index].mapValues { $0 * testCount / (errorShare * shownFraction) }
             let column = columns[index]
             columns[index].distinct = column.pValues.filter { $0.value < Comparison.level }.keys
                 .sorted()
@@ -166,17 +171,17 @@ struct CategoryResults {
         let metric = column.metric
         let mean = column.mean(in: category) ?? 0
         let overall = column.mean(in: nil) ?? 0
-        let scope = category
         let name = testSet.name(metric)
         var title =
             "\(name.withCapital)\(testSet.competitorIDs.count > 1 ? " of \(testSet.name(of: column.variantID))" : "") is "
-            + "\(mean < overall ? "low" : "high") in the category \(scope):"
+            + "\(mean < overall ? "low" : "high") in the category \(category):"
         if let change = column.change {
             let subject =
                 change.step?.component.map { "Removing \($0)" }
                 ?? "Going from \(testSet.name(of: change.baseline)) to \(testSet.name(of: change.variant))"
-            let degree = mean * overall < 0 ? "the other way" : abs(mean) > abs(overall) ? "more" : "less"
-            title = "\(subject) changes \(name) \(degree) in the category \(scope):"
+            let moreOrLess = abs(mean) > abs(overall) ? "more" : "less"
+            let degree = mean * overall < 0 ? "the other way" : moreOrLess
+            title = "\(subject) changes \(name) \(degree) in the category \(category):"
         }
         return Finding(
             kind: .category, title: title,
@@ -281,10 +286,11 @@ extension CategoryResults {
         let shown = fitting(candidates, beside: leading)
         let changes = shown.compactMap(\.change)
         let baselines = changes.map(\.baseline)
-        let base =
-            (testSet.reference == .previous
-            ? testSet.competitorIDs.first : Set(baselines).count == 1 ? baselines[0] : nil)
-            .flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(onCommonSamples)
+        // The first column has the baseline's own scores, if all differences start from one variant.
+        let sharedBaseline = Set(baselines).count == 1 ? baselines[0] : nil
+        let baseID = testSet.reference == .previous ? testSet.competitorIDs.first : sharedBaseline
+        let base = baseID.flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(
+            onCommonSamples)
         let all = [base].compactMap(\.self) + shown
         func row(_ category: String?) -> [Table.Cell] {
             let name = category.map { Table.Cell($0) } ?? Table.Cell([.strong("All")])

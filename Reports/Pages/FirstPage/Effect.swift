@@ -22,7 +22,7 @@ struct Effect {
 
     init(_ contrast: VariantContrast, in testSet: PageTestSet) {
         self.contrast = contrast
-        let found = testSet.context.scoredMetrics.compactMap { metric -> Difference? in
+        let allDifferences = testSet.context.scoredMetrics.compactMap { metric -> Difference? in
             guard let test = testSet.test(contrast, metric), let lead = Lead(contrast, in: metric, test: test)
             else { return nil }
             let text =
@@ -31,8 +31,8 @@ struct Effect {
         }
         let videoMetrics = testSet.context.videoMetrics
         differences =
-            found.filter { videoMetrics.contains($0.metric) }
-            + found.filter { !videoMetrics.contains($0.metric) }
+            allDifferences.filter { videoMetrics.contains($0.metric) }
+            + allDifferences.filter { !videoMetrics.contains($0.metric) }
     }
 
     var leads: [Lead] { differences.map(\.lead) }

@@ -1,6 +1,9 @@
 import Analysis
 
 /// One statement about a run: a line of the first page.
+///
+/// For example: “**FrameInit helps.** Without it: worse in FVD (+1.72).” A factor is something that the experiment varies, such
+/// as a component or a setting. A lead is a significant difference, and a claim is the record of an assertion in `report.json`.
 package struct Finding {
     package enum Kind: String {
         /// Videos are still to be scored.
@@ -118,13 +121,13 @@ extension Finding {
             guard finding.kind == .effect, hasManyTestSets else { return [finding.title, finding.text] }
             return [finding.title, Set(finding.leads.map { [$0.contrast, $0.metric.id] as [AnyHashable] })]
         }
-        return groups.map { alike in
-            var merged = alike[0]
-            let others = alike.compactMap(\.testSet).uniqued().dropFirst()
+        return groups.map { group in
+            var merged = group[0]
+            let others = group.compactMap(\.testSet).uniqued().dropFirst()
             guard !others.isEmpty else { return merged }
             let likewise = "Likewise in \(Phrase.list(Array(others), atMost: 3, of: "test set"))."
             merged.text = merged.text.isEmpty ? likewise : merged.text + " " + likewise
-            merged.claims = alike.flatMap(\.claims)
+            merged.claims = group.flatMap(\.claims)
             return merged
         }
     }
@@ -147,12 +150,12 @@ extension [PageTestSet] {
         }
         guard !sentences.isEmpty else { return nil }
 
-        let texts = sentences.grouped(by: \.sentences).map { alike in
-            let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
-            return (alike.count == count ? "" : "In \(names), ") + alike[0].sentences[0]
+        let texts = sentences.grouped(by: \.sentences).map { group in
+            let names = Phrase.list(group.compactMap(\.name), atMost: 3, of: "test set")
+            return (group.count == count ? "" : "In \(names), ") + group[0].sentences[0]
         }
-        let rest = texts.count > 3 ? ["The other test sets' pages have their values."] : []
-        let text = (texts.prefix(3) + rest).joined(separator: " ")
+        let referenceToOthers = texts.count > 3 ? ["The other test sets' pages have their values."] : []
+        let text = (texts.prefix(3) + referenceToOthers).joined(separator: " ")
         return Finding(kind: .motion, title: "Motion:", text: text, claims: claims.uniqued())
     }
 }
@@ -168,18 +171,20 @@ extension PageTestSet {
             let best = question.results.filter(\.isBest)
             return best.count == 1 && question.results.count > 1 ? best[0].variantID : nil
         }
-        let winners = people.questions.filter { favourite($0) != nil }
-        guard !winners.isEmpty else {
+        let decidedQuestions = people.questions.filter { favourite($0) != nil }
+        guard !decidedQuestions.isEmpty else {
             return [
                 Finding(
                     kind: .preference, title: "Raters clearly prefer no \(context.noun)",
                     text: "in a blind study.")
             ]
         }
-        return winners.grouped(by: favourite).map { won in
+        return decidedQuestions.grouped(by: favourite).map { questionsWon in
             Finding(
-                kind: .preference, title: "Raters clearly prefer \(labels[favourite(won[0]) ?? ""])",
-                text: "in a blind study, for \(Phrase.list(won.map(\.id), atMost: 2, of: "question")).")
+                kind: .preference, title: "Raters clearly prefer \(labels[favourite(questionsWon[0]) ?? ""])",
+                text:
+                    "in a blind study, for \(Phrase.list(questionsWon.map(\.id), atMost: 2, of: "question"))."
+            )
         }
     }
 

@@ -115,20 +115,18 @@ extension FirstPage {
     }
 
     private func categoryBlocks(_ links: Links) -> [Block] {
-        let divided = categories.filter {
+        let withSeveralCategories = categories.filter {
             $0.testSet.content.testSet.categories.count > 1 && leadingColumn(of: $0) != nil
         }
         let featuredTestSet = featuredTestSet
         var blocks: [Block] = []
-        var others: [[Span]] = []
-        for results in divided {
+        var linksToOthers: [[Span]] = []
+        for results in withSeveralCategories {
             let testSet = results.testSet
             let details = links.categories(testSet.name)
-            guard
-                divided.count <= Self.mostCategorySections || testSet.name == featuredTestSet
-                    || results.finding != nil
-            else {
-                others.append([.reference(testSet.name ?? "", to: details)])
+            let hasRoomForAll = withSeveralCategories.count <= Self.mostCategorySections
+            guard hasRoomForAll || testSet.name == featuredTestSet || results.finding != nil else {
+                linksToOthers.append([.reference(testSet.name ?? "", to: details)])
                 continue
             }
             guard let leading = leadingColumn(of: results) else { continue }
@@ -136,9 +134,10 @@ extension FirstPage {
             guard !section.isEmpty else { continue }
             blocks += [Self.heading("By category", of: testSet.name)] + section
         }
-        if !others.isEmpty, !links.isStandalone {
+        if !linksToOthers.isEmpty, !links.isStandalone {
             blocks.append(
-                .paragraph(["Categories of the other test sets: "] + others.joined(separator: [", "]) + ["."])
+                .paragraph(
+                    ["Categories of the other test sets: "] + linksToOthers.joined(separator: [", "]) + ["."])
             )
         }
         return blocks
@@ -163,13 +162,14 @@ extension PageTestSet {
             Total(mode: $0.mode, variantID: $0.variantID, value: $0.total?.value)
         }
 
-        return all.filter { hasVariant($0.variantID) && $0.value != nil }.grouped(by: \.mode).map { alike in
-            let mode = alike[0].mode
-            let values = alike.map { total in
+        return all.filter { hasVariant($0.variantID) && $0.value != nil }.grouped(by: \.mode).map {
+            totalsOfMode in
+            let mode = totalsOfMode[0].mode
+            let values = totalsOfMode.map { total in
                 let owner = competitorIDs.count > 1 ? labels[total.variantID] + " " : ""
                 return owner + NumberFormat.fixed(total.value, decimals: 2, scale: 100)
             }
-            let owners = alike.compactMap { context.variantsByID[$0.variantID] }
+            let owners = totalsOfMode.compactMap { context.variantsByID[$0.variantID] }
             let comparability = Comparability(
                 all: owners.map { Comparability(withLeaderboard: mode, of: $0, report) })
             let title = "\(mode?.title ?? "VBench-I2V") total\(name.map { " (\($0))" } ?? ""):"

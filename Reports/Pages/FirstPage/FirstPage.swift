@@ -99,8 +99,8 @@ package struct FirstPage {
         let all = groups.count == 1 ? [table] : groups.map { MainTable($0, design: $0[0].context.design) }
         tables = all.filter { !isOfPaper($0.testSets[0].context) }
         testSets = sources.compactMap { source in all.flatMap(\.testSets).first { $0.name == source.name } }
-        let namesOfPaper = sources.filter { isOfPaper($0.context) }.map(\.name)
-        categories = testSets.upToDate.filter { !namesOfPaper.contains($0.name) }.map(
+        let testSetsInPaperTables = sources.filter { isOfPaper($0.context) }.map(\.name)
+        categories = testSets.upToDate.filter { !testSetsInPaperTables.contains($0.name) }.map(
             CategoryResults.init)
 
         var lines: [Finding] = []
@@ -108,7 +108,7 @@ package struct FirstPage {
             // The paper's table says why its rows cannot be tested.
             let hasAnswers =
                 testSets.upToDate.contains { $0.name == testSet.name }
-                && (!namesOfPaper.contains(testSet.name) || testSet.hasTests)
+                && (!testSetsInPaperTables.contains(testSet.name) || testSet.hasTests)
             lines += (hasAnswers ? testSet.findings : testSet.problems).map { $0.placed(in: testSet.name) }
         }
         let motion = testSets.upToDate.motion(beside: lines)
@@ -176,12 +176,13 @@ package struct FirstPage {
         var findings: [Finding] = []
         for status in [TestSetStatus.outdated, .unfinished] {
             // A test set with pending videos has a finding of its own, which counts them.
-            let concerned = testSets.indices.filter {
+            let indicesWithStatus = testSets.indices.filter {
                 testSets[$0].status == status && (status == .outdated || testSets[$0].pendingVideos == 0)
             }
-            guard !concerned.isEmpty, let caution = status.caution else { continue }
+            guard !indicesWithStatus.isEmpty, let caution = status.caution else { continue }
             let text =
-                names.isEmpty ? caution : sentence(concerned.map { names[$0] }) + " " + caution.withCapital
+                names.isEmpty
+                ? caution : sentence(indicesWithStatus.map { names[$0] }) + " " + caution.withCapital
             findings.append(
                 Finding(kind: .unfinished, title: status.label.withCapital + ":", text: text + "."))
         }
@@ -236,15 +237,17 @@ extension PageTestSet {
         let unofficial = metrics.filter { ($0.weights ?? .official) != .official && !$0.isExternal }
         let control = content.variants.first { $0.isControl == true }
         let wonByControl = metrics.filter { metric in
-            guard let control, let still = mean(control.id, metric), metric.measuresQuality,
+            guard let control, let controlMean = mean(control.id, metric), metric.measuresQuality,
                 !context.report.isNoise(metric),
                 context.aggregates.cuts(of: competitorIDs + [control.id], in: metric.id).count < 2
             else { return false }
             let means = competitorIDs.compactMap { mean($0, metric) }
-            return !means.isEmpty && means.allSatisfy { metric.sign * still > metric.sign * $0 }
+            return !means.isEmpty && means.allSatisfy { metric.sign * controlMean > metric.sign * $0 }
         }
-        let found: KeyValuePairs<Claim.Kind, [MetricInfo]> = [.weights: unofficial, .control: wonByControl]
-        return found.filter { !$1.isEmpty }.map {
+        let metricsByKind: KeyValuePairs<Claim.Kind, [MetricInfo]> = [
+            .weights: unofficial, .control: wonByControl,
+        ]
+        return metricsByKind.filter { !$1.isEmpty }.map {
             Claim(kind: $0, metrics: $1.map(\.id), variants: competitorIDs)
         }
     }

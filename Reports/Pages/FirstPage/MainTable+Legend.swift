@@ -2,6 +2,9 @@ import Analysis
 import Statistics
 
 // The legend below the main table, which explains its marks and arrows and states its caveats.
+//
+// A mark, such as ▲, is the verdict on a cell against the reference variant. A measure is one metric of one test set. A
+// confound is a difference other than quality, such as the frame rate, that has prevented a verdict.
 extension MainTable {
     var directions: [String] {
         let metrics = measures.map(\.metric)
@@ -73,8 +76,8 @@ extension MainTable {
     {
         let used = Set(measures.flatMap { measure in variants.compactMap { mark(measure, $0) } })
         let isSelected = testSets[0].context.report.selection.variants != nil
-        let compared = markedTestSets.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
-        let margin = compared.first?.sharedMargin(of: measures.map(\.metric))
+        let comparedTestSets = markedTestSets.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
+        let margin = comparedTestSets.first?.sharedMargin(of: measures.map(\.metric))
         let meanings: [Mark: String] = [
             .better: "significantly better", .worse: "significantly worse",
             .movesMore: "moves significantly more", .movesLess: "moves significantly less",
@@ -87,20 +90,20 @@ extension MainTable {
         let explained = Mark.allCases.filter(used.contains).compactMap { mark in
             meanings[mark].map { "\(mark.rawValue)\u{A0}\($0)" }
         }
-        let references = compared.grouped(by: \.reference).map { alike in
+        let references = comparedTestSets.grouped(by: \.reference).map { group in
             let text =
-                switch alike[0].reference {
+                switch group[0].reference {
                 case .previous: isSelected ? "the variant with one more component" : previous
-                case .baseline(let id): alike[0].name(of: id) + headingOfLevels(id)
+                case .baseline(let id): group[0].name(of: id) + headingOfLevels(id)
                 case .withinBlock: "the unmarked \(unit) with the same samples"
                 case .best:
                     "the best value of each metric"
-                        + (alike[0].variants.count > variants.count
-                            ? " among all \(alike[0].context.noun)s" : "")
+                        + (group[0].variants.count > variants.count
+                            ? " among all \(group[0].context.noun)s" : "")
                         + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
                 }
-            let names = Phrase.list(alike.compactMap(\.name), atMost: 3, of: "test set")
-            return alike.count == compared.count ? text : "\(text) (\(names))"
+            let names = Phrase.list(group.compactMap(\.name), atMost: 3, of: "test set")
+            return group.count == comparedTestSets.count ? text : "\(text) (\(names))"
         }
         var sentences: [String] = []
         if !explained.isEmpty {
@@ -110,31 +113,33 @@ extension MainTable {
         sentences += testedDistances(of: measures)
         if used.contains(.otherSamples) { sentences.append(verdictsOnOtherSamples(in: measures)) }
         let untested = measures.filter { measure in variants.contains { mark(measure, $0) == .untested } }
-        if isBrief, !untested.isEmpty,
-            untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) })
-        {
-            sentences.append("°\u{A0}Biased, and not tested, below \(Shortfall.fewestSamplesOfSets) samples.")
-        } else if !untested.isEmpty {
-            let reasons =
-                untested
-                .uniqued { [isNoise($0), !markedTestSets[$0.source].confounds(in: $0.metric).isEmpty] }.map {
-                    markedTestSets[$0.source].reasonForNoTest(in: $0.metric)
-                }.uniqued()
-            let areConfounded = untested.allSatisfy {
-                !markedTestSets[$0.source].confounds(in: $0.metric).isEmpty
-            }
-            // Every table comes with the caveats that name its confounds.
-            let isStated =
-                areConfounded
-                || reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
-            // The other variants may have been tested against each other, as the findings then say.
-            let isOfLeader =
-                areConfounded && compared.contains { $0.reference == .best && $0.competitorIDs.count > 2 }
-            sentences.append(
-                "°\u{A0}Not tested" + (isOfLeader ? " against the best value" : "")
-                    + (isStated ? "." : ": \(reasons.joined(separator: ". Also, "))."))
+        if !untested.isEmpty {
+            sentences.append(legendOfUntested(untested, in: comparedTestSets, isBrief: isBrief))
         }
         return sentences
+    }
+
+    /// Returns the sentence that explains the mark `°`, with the reasons for the missing tests unless the page has given them.
+    private func legendOfUntested(_ untested: [Measure], in comparedTestSets: [PageTestSet], isBrief: Bool)
+        -> String
+    {
+        if isBrief, untested.allSatisfy({ context(of: $0).content.hasSmallSets(in: $0.metric) }) {
+            return "°\u{A0}Biased, and not tested, below \(Shortfall.fewestSamplesOfSets) samples."
+        }
+        func isConfounded(_ measure: Measure) -> Bool {
+            !markedTestSets[measure.source].confounds(in: measure.metric).isEmpty
+        }
+        let oneOfEachCause = untested.uniqued { [isNoise($0), isConfounded($0)] }
+        let reasons = oneOfEachCause.map { markedTestSets[$0.source].reasonForNoTest(in: $0.metric) }
+            .uniqued()
+        let areConfounded = untested.allSatisfy(isConfounded)
+        // Every table comes with the caveats that name its confounds.
+        let isStated = areConfounded || reasons.allSatisfy { statedTexts.contains($0.withCapital + ".") }
+        // The other variants may have been tested against each other, as the findings then say.
+        let isOfLeader =
+            areConfounded && comparedTestSets.contains { $0.reference == .best && $0.competitorIDs.count > 2 }
+        return "°\u{A0}Not tested" + (isOfLeader ? " against the best value" : "")
+            + (isStated ? "." : ": \(reasons.joined(separator: ". Also, ")).")
     }
 
     /// Returns sentences that name the distance by which FVD or FID is tested. They explain why a small change can be
@@ -146,10 +151,10 @@ extension MainTable {
             return changes.compactMap { testSet.test($0, measure.metric) }.first(where: \.isTested)?.kernel?
                 .name
         }
-        return measures.filter(\.metric.isFrechetDistance).grouped(by: distance).compactMap { alike in
-            let metrics = alike.map(\.metric).uniqued(by: \.id)
+        return measures.filter(\.metric.isFrechetDistance).grouped(by: distance).compactMap { group in
+            let metrics = group.map(\.metric).uniqued(by: \.id)
             let verb = metrics.count == 1 ? "is" : "are"
-            return distance(alike[0]).map { "\(Phrase.names(metrics)) \(verb) tested by \($0)." }
+            return distance(group[0]).map { "\(Phrase.names(metrics)) \(verb) tested by \($0)." }
         }
     }
 
@@ -183,7 +188,7 @@ extension MainTable {
 
 extension [PageTestSet] {
     func caveats(except isStated: (Caveat) -> Bool) -> [String] {
-        let found = map { testSet -> TestSetSentences in
+        let sentencesByTestSet = map { testSet -> TestSetSentences in
             let metrics =
                 testSet.metrics
                 + testSet.content.metrics.filter { !testSet.context.scoredMetrics.contains($0) }
@@ -191,7 +196,7 @@ extension [PageTestSet] {
             return TestSetSentences(
                 name: testSet.name, sentences: testSet.context.caveatSentences(scope, except: isStated))
         }
-        return CaveatText.merged(found)
+        return CaveatText.merged(sentencesByTestSet)
     }
 }
 
@@ -203,11 +208,13 @@ extension PageTestSet {
     /// Whether the table's means contradict the verdict. That can happen because a test covers only the samples that both
     /// variants share.
     func meansContradictVerdict(on change: Change, in metric: MetricInfo) -> Bool {
-        guard let test = test(change, metric), let own = mean(change.variant, metric),
+        guard let test = test(change, metric), let variantMean = mean(change.variant, metric),
             let other = mean(change.baseline, metric)
         else { return false }
-        if test.verdict == .equivalent || test.isIdentical == true { return abs(own - other) > test.margin }
-        return (own - other) * test.difference <= 0
+        if test.verdict == .equivalent || test.isIdentical == true {
+            return abs(variantMean - other) > test.margin
+        }
+        return (variantMean - other) * test.difference <= 0
     }
 
     /// `±1 %`; nil if the metrics have different margins.

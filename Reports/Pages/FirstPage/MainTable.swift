@@ -2,6 +2,10 @@ import Analysis
 import Statistics
 
 /// The table of a page: its main metrics and variants, with a verdict in each cell.
+///
+/// A measure is one metric of one test set. Each cell has the mean of a variant in a measure, and a `Mark` such as ▲ for the
+/// verdict against the reference variant. To fit a page, the table keeps at most 20 measures and 16 variants, and tries several
+/// `Layout`s until one is narrow enough. A level is a variant's value of a varied setting, such as `10` for `steps`.
 package struct MainTable {
     /// The report of one test set.
     struct Source {
@@ -142,14 +146,14 @@ package struct MainTable {
         let differing = sources.map(\.context.differingMetrics)
         func inOrder(_ measures: [Measure]) -> [Measure] {
             let parts = Dictionary(grouping: measures) {
-                differing[$0.source].contains($0.metric.id)
-                    || $0.metric.measuresMotion && $0.metric.direction != .neither
+                let isDynamicDegree = $0.metric.measuresMotion && $0.metric.direction != .neither
+                return differing[$0.source].contains($0.metric.id) || isDynamicDegree
             }
             return parts[true, default: []] + parts[false, default: []]
         }
         let queues = candidates.map(inOrder)
-        let turns = queues.map(\.count).max() ?? 0
-        return (0..<turns).flatMap { turn in inOrder(queues.compactMap { $0.dropFirst(turn).first }) }
+        let roundCount = queues.map(\.count).max() ?? 0
+        return (0..<roundCount).flatMap { round in inOrder(queues.compactMap { $0.dropFirst(round).first }) }
     }
 
     private static func chosen(among all: [Variant], for measures: [Measure], _ sources: [Source])
@@ -248,18 +252,18 @@ extension MainTable {
     package func cell(_ measure: Measure, _ variant: Variant) -> Table.Cell {
         let testSet = testSets[measure.source]
         // A test set that does not run this variant gets an empty cell, not the dash of a missing value.
-        guard let ownVariant = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
-        var cell = testSet.context.cell(measure.metric, ownVariant)
+        guard let variantOfTestSet = testSet.context.variantsByID[variant.id] else { return Table.Cell("") }
+        var cell = testSet.context.cell(measure.metric, variantOfTestSet)
         // The marks say more than italics would.
         if cell.emphasis == .second { cell.emphasis = .none }
         cell.remarks.saturation = nil
         cell.remarks.isUntested = false
         if hasOneVariant {
-            cell.remarks.margin = testSet.context.margin(measure.metric, ownVariant)
+            cell.remarks.margin = testSet.context.margin(measure.metric, variantOfTestSet)
         }
         // The page begins with this N.
         if variants.count == 1, testSets.count == 1,
-            cell.remarks.count == testSet.context.videoCounts[ownVariant.id]
+            cell.remarks.count == testSet.context.videoCounts[variantOfTestSet.id]
         {
             cell.remarks.count = nil
         }

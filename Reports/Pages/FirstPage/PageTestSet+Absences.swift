@@ -1,7 +1,11 @@
 import Analysis
 import Statistics
 
-// Findings about factors that were not shown to make a difference.
+// Findings about factors that were not shown to make a difference. A factor is something that the experiment varies, such as
+// `steps`, and its levels are its values.
+//
+// There are four cases: the videos are identical, the levels are equivalent, the tests are undecided, or nothing could be
+// tested.
 extension PageTestSet {
     private func isIdentical(_ pair: VariantContrast) -> Bool {
         metrics.lazy.compactMap { test(pair, $0) }.first?.isIdentical == true
@@ -93,8 +97,9 @@ extension PageTestSet {
     private func notTested(_ factor: Factor) -> Finding {
         // A defect explains only the metrics that reward it, and those of single videos need the fewest samples.
         let directed = metrics.filter { $0.direction != .neither }
-        let sound = directed.filter { confounds(in: $0).isEmpty }
-        let candidates = sound.filter(context.videoMetrics.contains) + sound + directed + metrics
+        let unconfounded = directed.filter { confounds(in: $0).isEmpty }
+        let candidates =
+            unconfounded.filter(context.videoMetrics.contains) + unconfounded + directed + metrics
         // That a metric has failed for a variant does not explain the others.
         let scored = candidates.first { metric in competitorIDs.count { mean($0, metric) != nil } > 1 }
         let reason = reasonForNoTest(in: scored ?? candidates[0])
@@ -110,7 +115,7 @@ extension PageTestSet {
 
     private func noEffect(of factor: Factor) -> Finding {
         let contrasts = decidingContrasts(of: factor)
-        let covered = VariantContrast(
+        let allContrasts = VariantContrast(
             variants: contrasts.flatMap(\.variants), baselines: contrasts.flatMap(\.baselines))
         let equivalent = metrics.filter { metric in
             canPairAllLevels(of: factor) && contrasts.allSatisfy { test($0, metric)?.verdict == .equivalent }
@@ -118,14 +123,14 @@ extension PageTestSet {
         let questions = openQuestions(along: factor)
 
         var claims = equivalent.map { metric in
-            Claim(.equivalent, covered, in: metric, tests: contrasts.compactMap { test($0, metric) })
+            Claim(.equivalent, allContrasts, in: metric, tests: contrasts.compactMap { test($0, metric) })
         }
         if questions.isEmpty, !equivalent.isEmpty {
             let scope =
                 equivalent == metrics && metrics.count > 1 ? "any metric of the table" : names(equivalent)
             var condition = ""
-            if factor.kind == .component, covered.isPair,
-                let levels = otherLevels(of: covered.baselines[0], besides: factor)
+            if factor.kind == .component, allContrasts.isPair,
+                let levels = otherLevels(of: allContrasts.baselines[0], besides: factor)
             {
                 condition = " (\(levels))"
             }
@@ -136,8 +141,8 @@ extension PageTestSet {
 
         claims += questions.map { question in
             Claim(
-                kind: .undecided, metrics: [question.metric.id], variants: covered.variants.uniqued(),
-                baselines: covered.baselines.uniqued(), samples: question.samples, bound: question.bound,
+                kind: .undecided, metrics: [question.metric.id], variants: allContrasts.variants.uniqued(),
+                baselines: allContrasts.baselines.uniqued(), samples: question.samples, bound: question.bound,
                 samplesNeeded: question.samplesNeeded)
         }
         // A blank model, say, has no test, so nothing can be said about all.

@@ -2,6 +2,9 @@ import Analysis
 import Statistics
 
 // The chart of the first page. It draws the paired differences behind the verdicts, so the two cannot disagree.
+//
+// It has a panel for each comparison, such as “Removing FrameInit”, and a row for each metric. If a numeric setting was swept,
+// the chart is a curve over that setting instead.
 extension PageTestSet {
     private static let mostPanels = 6
     private static let mostChartRows = 10
@@ -33,8 +36,8 @@ extension PageTestSet {
         // A curve would join values of different samples.
         let ordered = reference == .withinBlock ? [] : design.variedSettings.filter(\.isOrdered)
         if let factor = findings.compactMap(\.factor).first(where: ordered.contains) ?? ordered.first {
-            let ofFactor = findings.filter { $0.factor == factor }
-            let leading = (ofFactor + findings).compactMap(\.largestLead) + findings.flatMap(\.leads)
+            let findingsOfFactor = findings.filter { $0.factor == factor }
+            let leading = (findingsOfFactor + findings).compactMap(\.largestLead) + findings.flatMap(\.leads)
             let metric = (leading.map(\.metric) + metrics.usualFirst).first { !context.report.isNoise($0) }
             if let metric, let curve = FactorCurve(metric, over: factor, context.report, labels: chartLabels)
             {

@@ -2,6 +2,10 @@ import Analysis
 import Statistics
 
 // Writes the findings that answer the experiment's questions: one for each component, setting or choice of model.
+//
+// Each of these is a factor, and its values are its levels. For a component, `removal(of:)` says what happens without it. For
+// any other factor, `standing(along:)` picks a leading variant as the subject, and compares it with its rivals: the variants at
+// the other levels. If nothing differs significantly, `absence(of:)` says so.
 extension PageTestSet {
     var answers: [Finding] {
         guard design.variants.count > 1 else { return [] }
@@ -147,8 +151,8 @@ extension PageTestSet {
         // A title with several names does not say whose differences follow.
         let against = outcome == .mixed ? "\(subject) against" : "Against"
         var sentences = stated.map { "\(against) \(rival($0)): \($0.text)." }
-        for alike in effects.filter(\.differences.isEmpty).grouped(by: { absence(in: $0.contrast) }) {
-            sentences.append("\(against) \(rivals(alike)): \(absence(in: alike[0].contrast)).")
+        for sameResult in effects.filter(\.differences.isEmpty).grouped(by: { absence(in: $0.contrast) }) {
+            sentences.append("\(against) \(rivals(sameResult)): \(absence(in: sameResult[0].contrast)).")
         }
         var finding = finding(title, sentences, outcome, of: stated, along: factor)
         finding.claims += bestClaims
@@ -164,10 +168,9 @@ extension PageTestSet {
         }
         for effect in differing where !stated.contains(where: { $0.contrast == effect.contrast }) {
             let statedLosses = Set(stated.flatMap { $0.metrics(.worse) })
-            let isNews =
-                !statedLosses.isSuperset(of: effect.metrics(.worse))
-                || effect.helps && !stated.contains(where: \.helps)
-            if effects.count <= Self.fewRivals || isNews { stated.append(effect) }
+            let hasNewLoss = !statedLosses.isSuperset(of: effect.metrics(.worse))
+            let isFirstGain = effect.helps && !stated.contains(where: \.helps)
+            if effects.count <= Self.fewRivals || hasNewLoss || isFirstGain { stated.append(effect) }
         }
         return stated.isEmpty ? [differing[0]] : stated
     }

@@ -7,6 +7,10 @@ extension Factor {
 }
 
 // Lists the comparisons along a factor, and names their variants and levels.
+//
+// A factor is something that the experiment varies, such as `steps`, and its levels are its values, such as 10 and 50. A slice
+// is a group of variants that differ only in that factor. A block is a group of variants that share samples, in a report whose
+// variants do not all share some.
 extension PageTestSet {
     /// With more levels, the pairs are too many to look at each.
     static let mostPairedLevels = 45

@@ -56,10 +56,9 @@ extension PageTestSet {
             return Finding(kind: .unfinished, title: "Unfinished.", text: text)
         }
         let isEarly = stopping.usedVideos < stopping.totalVideos
+        let titleIfDecided = isEarly ? "Stopped early." : "Decided."
         return Finding(
-            kind: .stopping,
-            title: stopping.undecided > 0 ? "Not decided." : isEarly ? "Stopped early." : "Decided.",
-            text: text)
+            kind: .stopping, title: stopping.undecided > 0 ? "Not decided." : titleIfDecided, text: text)
     }
 
     private var invalidating: [Caveat] { context.grid.caveats().filter(\.invalidates) }
@@ -89,32 +88,34 @@ extension PageTestSet {
         let caveats = invalidating.filter { $0.doubt != nil && isCompared($0.variants + $0.others) }
         let entries = Doubt.entries(of: caveats, in: content)
         let title = entries.contains(where: \.doubt.isOfPair) ? "Not like for like." : "Some scores mislead."
-        let ofSets = warnings { if case .unequalSets = $0 { true } else { false } }
+        let setSizeWarnings = warnings { if case .unequalSets = $0 { true } else { false } }
         return entries.notes(for: .user).texts.map { Finding(kind: .doubt, title: title, text: $0) }
-            + ofSets.map { Finding(kind: .doubt, title: "Not like for like.", text: $0) }
+            + setSizeWarnings.map { Finding(kind: .doubt, title: "Not like for like.", text: $0) }
     }
 
     private var failures: Finding? {
-        let lost = failedVideos
-        let lacking = videosLackingScores
-        let videos = lost.isEmpty ? lacking : lost
-        let gaps = warnings { $0 == .failed }
-        guard !videos.isEmpty else { return problem(.failures, "Some metrics could not be computed.", gaps) }
+        let unusableVideos = failedVideos
+        let partlyScoredVideos = videosLackingScores
+        let videos = unusableVideos.isEmpty ? partlyScoredVideos : unusableVideos
+        let failedMetricWarnings = warnings { $0 == .failed }
+        guard !videos.isEmpty else {
+            return problem(.failures, "Some metrics could not be computed.", failedMetricWarnings)
+        }
         let failed = Set(videos.map(\.variantID))
         let owners = content.variants.filter { failed.contains($0.id) }
         let owner = owners.count == 1 && content.variants.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }
-        let scope = lost.isEmpty ? " in \(Phrase.names(metrics))" : ""
+        let scope = unusableVideos.isEmpty ? " in \(Phrase.names(metrics))" : ""
         var sentences = ["The means leave them out."]
-        if !lost.isEmpty, !lacking.isEmpty {
+        if !unusableVideos.isEmpty, !partlyScoredVideos.isEmpty {
             sentences.append(
-                "\(CountText.text(lacking.count, "other video lacks", "other videos lack")) a score in \(names(metrics))."
+                "\(CountText.text(partlyScoredVideos.count, "other video lacks", "other videos lack")) a score in \(names(metrics))."
             )
         }
         return Finding(
             kind: .failures, title: "\(fraction(videos.count)) failed\(scope)\(owner).",
-            text: (sentences + gaps).joined(separator: " "))
+            text: (sentences + failedMetricWarnings).joined(separator: " "))
     }
 
     /// Models that lack many samples for another reason than failures.

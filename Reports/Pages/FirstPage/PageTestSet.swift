@@ -2,6 +2,9 @@ import Analysis
 import Statistics
 
 /// The part of one test set's report that a page shows. Marks, findings, categories and the chart all read it, so they agree.
+///
+/// Its main job is to choose the `Reference`: the variant against which the table's marks (▲, ▼, =) judge each other variant. A
+/// block is a group of variants that share samples, in a report whose variants do not all share some.
 struct PageTestSet {
     /// The variant with which the marks compare each other variant.
     enum Reference: Hashable {
@@ -73,6 +76,7 @@ struct PageTestSet {
         let removals = Set(
             context.design.steps.filter { $0.component != nil }.map { [$0.baseline, $0.variant] })
         let positions = shownVariants.indices.filter { variantIndices[shownVariants[$0].id] != nil }
+        // A chain is an ablation in which each row removes one more component than the row directly above it.
         let isChain =
             zip(competitorIDs, competitorIDs.dropFirst()).allSatisfy { removals.contains([$0, $1]) }
             && zip(positions, positions.dropFirst()).allSatisfy { $0 + 1 == $1 }

@@ -45,12 +45,13 @@ package struct PaperReproduction {
         var sentences: [String] = []
         let differing = comparable.filter { !$0.measured.allSatisfy(\.isWithinMargin) }
         if !differing.isEmpty { sentences.append("The others are marked in \(Self.names(differing)).") }
-        let others = tables.filter { !comparable.map(\.number).contains($0.number) }
-        if !others.isEmpty { sentences.append("\(Self.names(others)) cannot be compared.") }
-        let absent = comparable.flatMap(\.rows).count - values.count
-        if absent > 0 {
+        let incomparable = tables.filter { !comparable.map(\.number).contains($0.number) }
+        if !incomparable.isEmpty { sentences.append("\(Self.names(incomparable)) cannot be compared.") }
+        let uncomputedCount = comparable.flatMap(\.rows).count - values.count
+        if uncomputedCount > 0 {
             sentences.append(
-                "\(CountText.text(absent, "further value was", "further values were")) not computed.")
+                "\(CountText.text(uncomputedCount, "further value was", "further values were")) not computed."
+            )
         }
         return Finding(
             kind: .reproduction,
@@ -67,10 +68,11 @@ package struct PaperReproduction {
     /// - Parameter answers: the lines of a test set's components, by its name.
     func blocks(_ links: FirstPage.Links, answers: (String?) -> [Finding]) -> [Block] {
         var blocks: [Block] = []
-        var said: Set<String> = []
+        var printedNotes: Set<String> = []
         var previous: Comparability?
         for table in tables {
-            blocks += table.blocks(notes: table.notes.filter { said.insert($0).inserted }, after: previous)
+            blocks += table.blocks(
+                notes: table.notes.filter { printedNotes.insert($0).inserted }, after: previous)
             previous = table.comparability
             let lines = table.sources.filter { covers($0.context) }.flatMap { answers($0.name) }
             if !lines.isEmpty { blocks.append(.list(lines.map(\.spans))) }

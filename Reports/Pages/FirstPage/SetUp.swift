@@ -73,12 +73,12 @@ struct SetUp {
             let announced = Provenance.warnings.map(\.rawValue) + [StandInModel.small.rawValue]
             return !announced.contains(row.values[0].text)
         }
-        let ofFrameInit = [
+        let frameInitNames = [
             Ablation.Component.frameInit.rawValue, VariantSetting.noiseStep, VariantSetting.stopFrequency,
             "ds", "dt",
         ]
-        if ofFrameInit.dropFirst().contains(row.name),
-            design.factors.contains(where: { ofFrameInit.contains($0.name) })
+        if frameInitNames.dropFirst().contains(row.name),
+            design.factors.contains(where: { frameInitNames.contains($0.name) })
         {
             return true
         }
@@ -111,8 +111,8 @@ struct SetUp {
     }
 
     private func listed(_ texts: [String], separator: String = "; ") -> String {
-        let rest = texts.count > Self.mostEntries ? ["\(texts.count - Self.mostEntries) more"] : []
-        return (texts.prefix(Self.mostEntries) + rest).joined(separator: separator)
+        let ending = texts.count > Self.mostEntries ? ["\(texts.count - Self.mostEntries) more"] : []
+        return (texts.prefix(Self.mostEntries) + ending).joined(separator: separator)
     }
 
     private func data(_ links: FirstPage.Links) -> [Span] {
@@ -126,9 +126,9 @@ struct SetUp {
         }
         guard !named.isEmpty else { return [.strong("Data:"), .text(" \(testSets[0].content.dataLabel).")] }
         let entries = named + missing.map { [.text("\($0) (not run yet)")] }
-        let rest = entries.count > Self.mostEntries ? " and \(entries.count - Self.mostEntries) more." : "."
+        let ending = entries.count > Self.mostEntries ? " and \(entries.count - Self.mostEntries) more." : "."
         return [.strong("Test sets:"), " "] + entries.prefix(Self.mostEntries).joined(separator: [", "]) + [
-            .text(rest)
+            .text(ending)
         ]
     }
 
@@ -166,13 +166,14 @@ struct SetUp {
                 stopping.map { "\($0.usedVideos) of \($0.totalVideos) were used\(scope(testSet))" },
             ].compactMap(\.self)
         }
-        let absent = testSets.flatMap { testSet in
+        let metricsWithoutValues = testSets.flatMap { testSet in
             testSet.content.metrics.filter {
                 !testSet.context.scoredMetrics.contains($0)
                     && !testSet.content.leftOutDefaults.contains($0.id)
             }
         }
-        let unscored = absent.uniqued(by: \.id).grouped { $0.unavailable == nil }.map { metrics in
+        let unscored = metricsWithoutValues.uniqued(by: \.id).grouped { $0.unavailable == nil }.map {
+            metrics in
             "no values for \(Phrase.names(metrics))"
                 + (metrics[0].unavailable == nil ? "" : " (weights missing)")
         }

@@ -40,25 +40,27 @@ extension PageTestSet {
     /// - Parameter leading: the values that order the samples.
     func sideBySide(by leading: CategoryResults.Column?) -> SideBySide? {
         var videos: [String: [String: ReportContent.VideoKey]] = [:]
-        for ofSample in content.timelines.map(\.video).grouped(by: \.sample) {
-            for case let video? in SampleChoice.videos(of: variants, among: ofSample) {
+        for videosOfSample in content.timelines.map(\.video).grouped(by: \.sample) {
+            for case let video? in SampleChoice.videos(of: variants, among: videosOfSample) {
                 videos[video.variantID, default: [:]][video.sample] = video
             }
         }
         let variantIDs = shownVariants(among: variants.filter { videos[$0.id] != nil }, leading)
-        guard let ofFirst = variantIDs.first.flatMap({ videos[$0] }) else { return nil }
+        guard let videosOfFirstVariant = variantIDs.first.flatMap({ videos[$0] }) else { return nil }
 
+        // Sort the samples so that the worst score, or the largest change in the overall direction, comes first.
         let sign = leading.map { $0.isGain ? -$0.metric.sign : $0.metric.sign } ?? 1
         let ordered =
-            leading?.samples.sorted { sign * $0.value < sign * $1.value }.map(\.name) ?? ofFirst.keys.sorted()
+            leading?.samples.sorted { sign * $0.value < sign * $1.value }.map(\.name)
+            ?? videosOfFirstVariant.keys.sorted()
         let complete = ordered.filter { sample in variantIDs.allSatisfy { videos[$0]?[sample] != nil } }
-        let candidates = (complete.isEmpty ? ordered : complete).compactMap { ofFirst[$0] }
+        let candidates = (complete.isEmpty ? ordered : complete).compactMap { videosOfFirstVariant[$0] }
         guard !candidates.isEmpty else { return nil }
 
         let choice = shownSamples(among: candidates, leading, isOfOneVariant: variantIDs.count == 1)
         let remark = Provenance.warning(variants.map(\.namedWeights))?.words ?? ""
         guard variantIDs.count > 1 else {
-            let row = SideBySide.Row(title: "", videos: choice.samples.map { ofFirst[$0.name] })
+            let row = SideBySide.Row(title: "", videos: choice.samples.map { videosOfFirstVariant[$0.name] })
             return SideBySide(
                 columns: choice.samples.map(\.title), rows: [row], remark: remark, caption: choice.caption)
         }

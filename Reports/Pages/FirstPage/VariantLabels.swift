@@ -1,6 +1,8 @@
 import Analysis
 
 /// The names of variants, and the levels in which they differ. A variant has the same name in every table.
+///
+/// A factor is something that the experiment varies, such as `steps`, and a level is a variant's value of it, such as `10`.
 package struct VariantLabels {
     /// A row or column of the main table that shows the level of each variant in a factor.
     package struct Key {
@@ -27,10 +29,10 @@ package struct VariantLabels {
         names = FactorNames(variants, design)
         defaults = Set(variants.filter { $0.isDefault == true }.map(\.id))
         let varied = design.factors.filter { $0.levels.count > 1 && (comparesModels || $0.kind != .model) }
-        let others = varied.filter { $0.kind != .component }
+        let otherFactors = varied.filter { $0.kind != .component }
         let components = varied.filter { $0.kind == .component && !design.hiddenFactors.contains($0.name) }
-        isAblation = others.isEmpty && !components.isEmpty
-        for factor in others where !design.hiddenFactors.contains(factor.name) {
+        isAblation = otherFactors.isEmpty && !components.isEmpty
+        for factor in otherFactors where !design.hiddenFactors.contains(factor.name) {
             let texts = design.variants.reduce(into: [String: String]()) {
                 $0[$1.id] = design.printedLevel(of: $1.id, in: factor)
             }

@@ -11,7 +11,9 @@ package struct Gallery: Sendable, Equatable {
         package var path: String
 
         package init(variantID: String, seed: UInt64?, path: String) {
-            (self.variantID, self.seed, self.path) = (variantID, seed, path)
+            self.variantID = variantID
+            self.seed = seed
+            self.path = path
         }
     }
 
@@ -24,8 +26,11 @@ package struct Gallery: Sendable, Equatable {
         package var clips: [Clip]
 
         package init(sample: String, category: String, prompt: String?, input: String?, clips: [Clip]) {
-            (self.sample, self.category, self.prompt) = (sample, category, prompt)
-            (self.input, self.clips) = (input, clips)
+            self.sample = sample
+            self.category = category
+            self.prompt = prompt
+            self.input = input
+            self.clips = clips
         }
     }
 
@@ -76,11 +81,11 @@ extension Gallery {
             guard let index = positions[clip.variantID] else { return nil }
             let video = ReportContent.VideoKey(
                 sample: item.sample, category: item.category, variantID: clip.variantID, seed: clip.seed)
-            let ownScores = scores[video] ?? []
+            let videoScores = scores[video] ?? []
             return [
                 // Seeds are strings, because JavaScript's numbers have too few digits.
                 "system": index, "seed": clip.seed.map { "\($0)" }, "path": HTMLText.address(clip.path),
-                "values": metrics.map { metric in ownScores.first { $0.metric == metric.id }?.value },
+                "values": metrics.map { metric in videoScores.first { $0.metric == metric.id }?.value },
                 "marks": metrics.map {
                     isMixed ? Provenance.warning([$0.weights])?.mark ?? "" : ""
                 },

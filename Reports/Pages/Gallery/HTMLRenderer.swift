@@ -22,7 +22,8 @@ package struct HTMLRenderer: DocumentRenderer {
         title: String, anchors: String = "", gallery: Gallery? = nil, report: Report? = nil,
         picture: @escaping @Sendable (String) -> Data? = { _ in nil }
     ) throws {
-        (self.title, self.anchors) = (title, anchors)
+        self.title = title
+        self.anchors = anchors
         self.picture = picture
         items = gallery?.items ?? []
         omittedPreviews = gallery?.omittedPreviews ?? 0
@@ -83,7 +84,7 @@ package struct HTMLRenderer: DocumentRenderer {
     /// - Parameter firstPage: HTML that goes before the document.
     private func render(_ document: Document, after firstPage: String) -> String {
         let content = gallery == nil ? document.blocks : Self.foldingPictures(document.blocks)
-        let split = Self.galleryIndex(in: content)
+        let galleryPosition = Self.galleryIndex(in: content)
         let videos = """
             <h2 id="gallery">\(Self.galleryTitle)</h2>\(previewRemark)
             <div id="gallery-controls" hidden></div>
@@ -92,11 +93,11 @@ package struct HTMLRenderer: DocumentRenderer {
             <noscript><p>The videos need JavaScript.</p></noscript>
             """
         let firstSection = content.firstIndex { Self.sectionTitle($0) != nil } ?? 0
-        let opening = min(firstSection, split)
+        let opening = min(firstSection, galleryPosition)
         let body = [
-            part(Array(content[..<opening])), contents(of: content, galleryIndex: split),
-            part(Array(content[opening..<split])), gallery == nil ? "" : videos,
-            part(Array(content[split...])),
+            part(Array(content[..<opening])), contents(of: content, galleryIndex: galleryPosition),
+            part(Array(content[opening..<galleryPosition])), gallery == nil ? "" : videos,
+            part(Array(content[galleryPosition...])),
         ]
         // The script that shows the `explain` command of a number is needed only if some cell has an address.
         let hasAddresses = document.tables.contains { $0.rows.joined().contains { $0.address != nil } }
@@ -226,7 +227,13 @@ package struct HTMLRenderer: DocumentRenderer {
 
     private func figure(_ path: String, _ alternative: String, _ caption: [Span]) -> String {
         let type =
-            path.hasSuffix(".svg") ? "image/svg+xml" : path.hasSuffix(".gif") ? "image/gif" : "image/png"
+            if path.hasSuffix(".svg") {
+                "image/svg+xml"
+            } else if path.hasSuffix(".gif") {
+                "image/gif"
+            } else {
+                "image/png"
+            }
         let source =
             picture(path).map { "data:\(type);base64,\($0.base64EncodedString())" } ?? HTMLText.address(path)
         let style = path.hasPrefix("assets/worst-") ? " class=\"strip\"" : ""
@@ -236,22 +243,24 @@ package struct HTMLRenderer: DocumentRenderer {
     }
 
     private func table(_ table: Table) -> String {
-        let sides = table.columns.map { column in
+        let alignmentClasses = table.columns.map { column in
             switch column.alignment {
             case .leading: ""
             case .centre: " class=\"c\""
             case .trailing: " class=\"r\""
             }
         }
-        let header = zip(table.columns, sides).map { column, side in
-            "<th\(side)>\(HTMLText.escaped(column.titleWithGroup))</th>"
+        let header = zip(table.columns, alignmentClasses).map { column, alignmentClass in
+            "<th\(alignmentClass)>\(HTMLText.escaped(column.titleWithGroup))</th>"
         }
         let rows = table.rows.enumerated().map { index, row in
             let start = table.groupStarts.contains(index) && index > 0 ? " class=\"group\"" : ""
             let cells =
                 table.isTitle(index)
                 ? ["<td colspan=\"\(row.count)\">\(cell(row[0]))</td>"]
-                : zip(row, sides).map { cell, side in "<td\(side)\(address(cell))>\(self.cell(cell))</td>" }
+                : zip(row, alignmentClasses).map { cell, alignmentClass in
+                    "<td\(alignmentClass)\(address(cell))>\(self.cell(cell))</td>"
+                }
             return "<tr\(start)>\(cells.joined())</tr>"
         }
         return "<div class=\"table\"><table><caption><div>\(inline(table.caption))</div></caption><thead><tr>"

@@ -5,14 +5,14 @@ import Statistics
 package struct PaperDocument: Sendable {
     private let runs: [Report]
     /// Runs that stop early or use a faster sampler. They are named but not shown.
-    private let cheaper: [Report]
+    private let incomparableRuns: [Report]
     private let results = PublishedResults.bundled
     private let withPublished: Bool
 
     /// - Parameter withPublished: whether the papers' rows are printed even if no run is on the papers' test sets.
     package init(_ runs: [Report], withPublished: Bool = true) {
         self.runs = runs.filter(\.content.followsPublishedProtocols)
-        cheaper = runs.filter { !$0.content.followsPublishedProtocols }
+        incomparableRuns = runs.filter { !$0.content.followsPublishedProtocols }
         self.withPublished = withPublished
     }
 
@@ -62,7 +62,7 @@ package struct PaperDocument: Sendable {
 
     private var descriptions: [[Span]] {
         runs.map(description)
-            + cheaper.map { run in
+            + incomparableRuns.map { run in
                 let isStopped = run.content.stopping != nil
                 let reason = isStopped ? "of whole test sets" : "of DDIM"
                 return [
@@ -92,7 +92,7 @@ extension ReportContent.TestSet {
     var ablationRemark: String? {
         let caveat =
             "T.Cond. and S.Cond. are switched off at inference, in weights that were trained with both."
-        let rest = (ablationNote ?? "").replacing(caveat, with: "").drop(while: \.isWhitespace)
-        return rest.isEmpty ? nil : String(rest)
+        let remark = (ablationNote ?? "").replacing(caveat, with: "").drop(while: \.isWhitespace)
+        return remark.isEmpty ? nil : String(remark)
     }
 }

@@ -10,8 +10,9 @@ struct PaperTable {
     let table: PublishedTable
     let results: PublishedResults
     let rows: [PaperRow]
-    /// Whether our rows are of other test sets than the paper's; they are printed where columns mean the same on any.
-    let isGuest: Bool
+    /// True if no run is on the paper's test set. Our rows from other test sets are then printed in its place. That needs a
+    /// table with a column for each metric, because the categories of another test set would differ.
+    let usesOtherData: Bool
     private let rule: Report.EmphasisRule
     private let style: TableStyle
     private let selection: Selection
@@ -30,21 +31,24 @@ struct PaperTable {
         style = runs.first?.style ?? .full
         let selection = runs.first?.selection ?? Selection()
         self.selection = selection
-        let home = runs.filter { table.testSets.isEmpty || table.testSets.contains($0.content.testSet.id) }
-        let isGuest = home.isEmpty && table.testSet != nil && table.metric == nil
-        self.isGuest = isGuest
-        showsPublished = withPublished || !home.isEmpty && !table.testSets.isEmpty
+        let runsOnPaperData = runs.filter {
+            table.testSets.isEmpty || table.testSets.contains($0.content.testSet.id)
+        }
+        let usesOtherData = runsOnPaperData.isEmpty && table.testSet != nil && table.metric == nil
+        self.usesOtherData = usesOtherData
+        showsPublished = withPublished || !runsOnPaperData.isEmpty && !table.testSets.isEmpty
         let metrics = (table.metric.map { [$0] } ?? table.columns.compactMap(\.metric)).filter {
             selection.metrics?.contains($0) ?? true
         }
         self.metrics = metrics
-        let hasCosts = !isGuest && selection.metrics == nil && table.columns.contains { $0.cost != nil }
-        rows = PaperRow.rows(isGuest ? runs : home).filter { row in
-            row.sources.contains { source in
-                metrics.contains { source.result(in: $0) != nil }
-                    || hasCosts && source.cost != nil || source.hasFailed(in: metrics)
+        let hasCosts = !usesOtherData && selection.metrics == nil && table.columns.contains { $0.cost != nil }
+        rows = PaperRow.rows(usesOtherData ? runs : runsOnPaperData).filter { row in
+            let hasSomethingToShow = row.sources.contains { source in
+                let hasValue = metrics.contains { source.result(in: $0) != nil }
+                return hasValue || (hasCosts && source.cost != nil) || source.hasFailed(in: metrics)
             }
-                // Finished videos have no row in the paper's ablation.
+            // Finished videos have no row in the paper's ablation.
+            return hasSomethingToShow
                 && (!table.isAblation || row.sources.contains { $0.variant.paperRow != nil })
         }
     }
@@ -64,7 +68,7 @@ struct PaperTable {
         let testSets = runs.map { sources -> TestSetSentences in
             let run = sources[0].run
             let testSet = run.content.testSet.id
-            let columns = table.columns.filter { isGuest || ($0.testSet ?? testSet) == testSet }
+            let columns = table.columns.filter { usesOtherData || ($0.testSet ?? testSet) == testSet }
             let shown = metrics.filter(([table.metric] + columns.map(\.metric)).contains)
             let scope = ResultScope(variants: sources.map(\.variant.id), metrics: shown)
             return TestSetSentences(
@@ -78,7 +82,7 @@ struct PaperTable {
 
     /// The paper's title names its own data. Rows of other data get a title that names theirs.
     private var title: String {
-        guard isGuest, !rows.isEmpty else { return table.title }
+        guard usesOtherData, !rows.isEmpty else { return table.title }
         let data = rows.flatMap(\.sources).map(\.run.content.testSet.title).uniqued().joined(
             separator: " and ")
         return "\(subject) on \(data)"
@@ -97,8 +101,8 @@ struct PaperTable {
     }
 
     /// Returns a source of the report that most values of a row or column come from, or nil if there is a tie.
-    private static func main(_ found: [Measured?]) -> PaperRow.RowSource? {
-        let groups = Dictionary(grouping: found.compactMap { $0?.source }, by: \.index).values
+    private static func main(_ values: [Measured?]) -> PaperRow.RowSource? {
+        let groups = Dictionary(grouping: values.compactMap { $0?.source }, by: \.index).values
             .sorted { $0.count > $1.count }
         guard let most = groups.first, groups.count < 2 || most.count > groups[1].count else { return nil }
         return most[0]
@@ -109,9 +113,9 @@ struct PaperTable {
 
 extension PaperTable {
     private var byModel: Table {
-        let found = table.columns.map { column in rows.map { measured(column, $0) } }
-        let cells = zip(table.columns, found).map { column, found in
-            zip(marked(found), rows).map { $0 ?? derived(column, $1) }
+        let values = table.columns.map { column in rows.map { measured(column, $0) } }
+        let cells = zip(table.columns, values).map { column, values in
+            zip(marked(values), rows).map { $0 ?? derived(column, $1) }
         }
         let shown = table.columns.indices.filter { column in
             let isSelected = selection.metrics?.contains { $0 == table.columns[column].metric } ?? true
@@ -123,17 +127,18 @@ extension PaperTable {
         let ours = rows.indices.map { index in
             [Table.Cell(rows[index].title)] + shown.map { cells[$0][index] }
         }
-        let theirs = showsPublished ? table.rows.map { published($0, columns: shown) } : []
+        let publishedRows = showsPublished ? table.rows.map { published($0, columns: shown) } : []
         // The title of a table without data of its own names what it measures, which a part of its columns may not.
         let isPart = table.testSets.isEmpty && !shown.isEmpty && shown.count < table.columns.count
         let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
         var result = Table(
             table.fileName, title: [.strong(caption + ".")],
-            explanation: explanation(found, subject: "Rows", by: "column"),
-            columns: Table.texts("Model") + shown.map { heading(table.columns[$0]) }, rows: ours + theirs,
-            groupStarts: ours.isEmpty || theirs.isEmpty ? [] : [ours.count], note: rankingNote(found))
+            explanation: explanation(values, subject: "Rows", by: "column"),
+            columns: Table.texts("Model") + shown.map { heading(table.columns[$0]) },
+            rows: ours + publishedRows,
+            groupStarts: ours.isEmpty || publishedRows.isEmpty ? [] : [ours.count], note: rankingNote(values))
         result.keyColumns = 1
-        result.rowSources = rows.map(\.source) + theirs.map { _ in results.citation(of: table) }
+        result.rowSources = rows.map(\.source) + publishedRows.map { _ in results.citation(of: table) }
         return result
     }
 
@@ -147,12 +152,14 @@ extension PaperTable {
     private func measured(_ column: PublishedTable.Column, _ row: PaperRow) -> Measured? {
         guard let id = column.metric else { return nil }
         let testSet = column.testSet ?? table.testSet
-        return row.sources.lazy.filter { isGuest || testSet == nil || testSet == $0.run.content.testSet.id }
-            .compactMap {
-                measured(
-                    id, $0, decimals: column.decimals, scale: column.scale ?? 1,
-                    rounding: column.rounding ?? table.rounding)
-            }.first
+        return row.sources.lazy.filter {
+            usesOtherData || testSet == nil || testSet == $0.run.content.testSet.id
+        }
+        .compactMap {
+            measured(
+                id, $0, decimals: column.decimals, scale: column.scale ?? 1,
+                rounding: column.rounding ?? table.rounding)
+        }.first
     }
 
     /// A mean in the paper's rounding; our own where the paper prints none.
@@ -180,18 +187,18 @@ extension PaperTable {
     /// Our numbers of a row or column. Those of the main report are marked as it marks them.
     ///
     /// - Parameter category: nil for all videos.
-    private func marked(_ found: [Measured?], category: String? = nil) -> [Table.Cell?] {
-        let main = Self.main(found)
+    private func marked(_ values: [Measured?], category: String? = nil) -> [Table.Cell?] {
+        let main = Self.main(values)
         func isRanked(_ measured: Measured?) -> Bool {
             measured.map { $0.source.index == main?.index } ?? false
         }
         func text(_ variantID: String) -> String? {
-            found.first { isRanked($0) && $0?.source.variant.id == variantID }??.text
+            values.first { isRanked($0) && $0?.source.variant.id == variantID }??.text
         }
-        let marks = found.compactMap(\.self).first(where: isRanked).map { first in
+        let marks = values.compactMap(\.self).first(where: isRanked).map { first in
             RankMarks(first.source.run, first.metric, category: category, printed: text)
         }
-        return found.map { measured in
+        return values.map { measured in
             measured.map {
                 var cell = Table.Cell($0.text)
                 if isRanked($0) { marks?.mark(&cell, of: $0.source.variant.id) }
@@ -207,14 +214,14 @@ extension PaperTable {
     ///
     /// - Parameter columns: our numbers that stand against each other, each list in the order of `rows`.
     private func rankingNote(_ columns: [[Measured?]]) -> [Span] {
-        let contested = columns.filter { Set($0.compactMap { $0?.source.index }).count > 1 }
-        let apart = rows.indices.filter { row in
-            contested.contains { column in
+        let columnsOfSeveralReports = columns.filter { Set($0.compactMap { $0?.source.index }).count > 1 }
+        let unrankedRows = rows.indices.filter { row in
+            columnsOfSeveralReports.contains { column in
                 column[row] != nil && column[row]?.source.index != Self.main(column)?.index
             }
         }
-        guard !apart.isEmpty else { return [] }
-        let listed = apart.map { "“\(rows[$0].title)” (\(rows[$0].sources[0].conditions))" }
+        guard !unrankedRows.isEmpty else { return [] }
+        let listed = unrankedRows.map { "“\(rows[$0].title)” (\(rows[$0].sources[0].conditions))" }
         return [
             .text(
                 "Not ranked across experiments: \(listed.joined(separator: "; ")). \(CaveatText.rankingRule)")
@@ -262,7 +269,7 @@ extension PaperTable {
     private func byCategory(_ metric: String) -> Table {
         let sources = rows.compactMap(\.sources.first)
         let names = categories(metric, sources)
-        let found = names.map { name in
+        let values = names.map { name in
             sources.map {
                 measured(
                     metric, $0, category: name, decimals: table.columns.first?.decimals,
@@ -272,17 +279,17 @@ extension PaperTable {
         let direction = table.columns.first?.direction
         return Table(
             table.fileName, title: [.strong(title + ".")],
-            explanation: explanation(found, subject: "Columns", by: "row"),
+            explanation: explanation(values, subject: "Columns", by: "row"),
             columns: Table.texts("Category") + Table.numbers(rows.map { $0.title + (direction?.arrow ?? "") })
                 + Table.numbers(table.columns.map { PublishedSection.published($0.title) }),
-            rows: zip(names, found).map { name, found in
+            rows: zip(names, values).map { name, values in
                 let row = table.rows.first { $0.category == name }
                 return [Table.Cell(name ?? PublishedTable.allCategories)]
-                    + marked(found, category: name).map {
+                    + marked(values, category: name).map {
                         $0 ?? Table.Cell(NumberFormat.missing)
                     }
                     + table.columns.map { published($0, row) }
-            }, groupStarts: [names.count - 1], note: rankingNote(found))
+            }, groupStarts: [names.count - 1], note: rankingNote(values))
     }
 
     /// The paper's categories in its order, then others of ours, then nil for all of them.
@@ -305,8 +312,8 @@ extension PublishedTable.Row {
 // MARK: - Captions
 
 extension PaperTable {
-    private func explanation(_ found: [[Measured?]], subject: String, by line: String) -> [Span] {
-        let measured = found.joined().compactMap(\.self)
+    private func explanation(_ values: [[Measured?]], subject: String, by line: String) -> [Span] {
+        let measured = values.joined().compactMap(\.self)
         /// `N = 32 videos of Toy worlds (version 1.2)`
         let runs = rows.flatMap(\.sources).map { source in
             let testSet = source.run.content.testSet

@@ -58,10 +58,11 @@ struct ComparisonSection: ReportSection {
     private var shownPairs: [Comparisons.Pair] {
         let planned = design.steps.map(Comparisons.Pair.init)
             .filter { comparisons.hasTested($0.variantID, $0.baseline) }.prefix(Self.printedPlannedPairs)
-        let others = comparisons.pairs.filter { !$0.isCovered(by: design) }
-        let isLong = others.count > Self.printedPairs
-        let first = others.filter { $0.baseline == others[0].baseline }.prefix(Self.printedPlannedPairs)
-        return Array(planned) + (isLong ? Array(first) : others)
+        let unplanned = comparisons.pairs.filter { !$0.isCovered(by: design) }
+        let isLong = unplanned.count > Self.printedPairs
+        let againstFirstBaseline = unplanned.filter { $0.baseline == unplanned[0].baseline }.prefix(
+            Self.printedPlannedPairs)
+        return Array(planned) + (isLong ? Array(againstFirstBaseline) : unplanned)
     }
 
     private func methods(of assessments: [Assessment]) -> String {

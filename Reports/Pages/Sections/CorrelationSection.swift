@@ -6,15 +6,15 @@ struct CorrelationSection: ReportSection {
     let context: ReportContext
 
     var blocks: [Block] {
-        let found = report.correlations
-        guard !found.isEmpty else { return [] }
+        let correlations = report.correlations
+        guard !correlations.isEmpty else { return [] }
         let metrics = content.metrics.filter { metric in
-            found.contains { $0.metric == metric.id || $0.other == metric.id }
+            correlations.contains { $0.metric == metric.id || $0.other == metric.id }
         }
         let variants = content.variants.filter { report.pooled.contains($0.id) }
         func cell(_ row: Int, _ column: Int) -> Table.Cell {
             guard row != column else { return "·" }
-            let pair = found.first {
+            let pair = correlations.first {
                 Set([$0.metric, $0.other]) == [metrics[row].id, metrics[column].id]
             }
             guard let value = column > row ? pair?.spearman : pair?.pearson else {
@@ -24,7 +24,7 @@ struct CorrelationSection: ReportSection {
                 NumberFormat.fixed(value, decimals: 2),
                 weights: [metrics[row].weights, metrics[column].weights])
         }
-        let counts = Set(found.map(\.videos)).sorted()
+        let counts = Set(correlations.map(\.videos)).sorted()
         let range = counts.count == 1 ? "\(counts[0])" : "\(counts[0]) to \(counts[counts.count - 1])"
         return [
             .heading(2, "Correlation of metrics"),

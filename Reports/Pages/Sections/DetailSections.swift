@@ -117,15 +117,16 @@ struct DistributionSection: ReportSection {
     }
 
     /// Returns each warning once, preceded by the sets that it is about.
-    private func warnings(_ found: [(variant: Variant, cautions: [SetValue.Caution])]) -> [Block] {
-        let all = found.flatMap { set in
+    private func warnings(_ cautionsByVariant: [(variant: Variant, cautions: [SetValue.Caution])]) -> [Block]
+    {
+        let all = cautionsByVariant.flatMap { set in
             set.cautions.map {
                 (subject: $0.subject.map(set.variant.shown) ?? set.variant.title, matter: $0.matter)
             }
         }
-        return all.grouped(by: \.matter).map { alike in
-            let subjects = Phrase.quoted(alike.map(\.subject).uniqued())
-            return .paragraph([.strong("Note."), .text(" \(subjects): \(alike[0].matter)")])
+        return all.grouped(by: \.matter).map { sameWarning in
+            let subjects = Phrase.quoted(sameWarning.map(\.subject).uniqued())
+            return .paragraph([.strong("Note."), .text(" \(subjects): \(sameWarning[0].matter)")])
         }
     }
 }

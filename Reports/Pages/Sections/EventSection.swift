@@ -20,9 +20,9 @@ struct EventSection: ReportSection {
         }
         let kinds = VideoEvent.Kind.allCases
         let rows = report.selection.chosen(events.counts, by: \.variant).map { count -> [Table.Cell] in
-            let ownRows = events.found.filter { $0.video.variantID == count.variant }
+            let variantEvents = events.found.filter { $0.video.variantID == count.variant }
             let numbers = kinds.map { kind in
-                count.affected == nil ? NumberFormat.missing : "\(ownRows.count { $0.kind == kind })"
+                count.affected == nil ? NumberFormat.missing : "\(variantEvents.count { $0.kind == kind })"
             }
             let videos = count.affected.map { "\($0) of \(count.inspected)" } ?? "not looked for"
             return ([content.title(of: count.variant), videos] + numbers).map { Table.Cell($0) }

@@ -1,97 +1,10 @@
 import Analysis
 import Statistics
 
-/// The heading, table name and caption of the section about the factors. Ablations, grids and checkpoints keep the names that
-/// papers and scripts know them by.
-struct FactorNames {
-    var heading = "Variants"
-    var table = "variants"
-    var caption = "The variants and their settings."
-    var explanation = ""
-    /// The word for one row of the table.
-    var noun = "variant"
-    /// The column titles of the factors whose titles differ from their names.
-    var symbols: [String: String] = [:]
-
-    init(_ variants: [Variant], _ design: Design) {
-        if variants.count(where: \.isGridPoint) > 1 {
-            heading = "FrameInit grid"
-            table = "frameinit-grid"
-            caption = "Motion against consistency."
-            explanation =
-                "τ: noise step of the static first-frame video; D₀: stop frequency of the low-pass filter in space and time. "
-            noun = "setting"
-            symbols = [VariantSetting.noiseStep: "τ", VariantSetting.stopFrequency: "D₀"]
-        } else if variants.variesPaperRows {
-            heading = "Ablation"
-            table = "ablation"
-            caption = "Ablation of ConsistI2V's components."
-            explanation = "T.Cond and S.Cond: first-frame conditioning in the temporal and spatial layers. "
-        } else if !variants.variedComponents.isEmpty {
-            heading = "Ablation"
-            table = "ablation"
-            caption = "Ablation of the model's components."
-        } else if design.variedSettings.map(\.kind) == [.checkpoint] {
-            heading = "Checkpoints"
-            table = "checkpoints"
-            caption = "Checkpoints in the order of training."
-            noun = "checkpoint"
-        }
-        symbols[VariantSetting.weights] = "checkpoint"
-        symbols.merge(design.titles) { _, chosen in chosen }
-    }
-
-    func title(of factor: Factor) -> String { symbols[factor.name] ?? factor.name }
-}
-
-/// A column that shows the level of each variant in one factor.
-package struct LevelColumn {
-    package var title: String
-    package var isComponent: Bool
-    /// The level of each variant, by variant id. It is missing where the factor does not apply.
-    package var texts: [String: String]
-
-    /// The varied settings and components. The names of checkpoints say their steps.
-    package static func all(_ variants: [Variant], _ design: Design) -> [LevelColumn] {
-        let names = FactorNames(variants, design)
-        let settings = design.variedSettings.filter {
-            $0.kind == .setting && !design.hiddenFactors.contains($0.name)
-        }.map { factor in
-            LevelColumn(
-                title: names.title(of: factor), isComponent: false,
-                texts: design.variants.reduce(into: [:]) {
-                    $0[$1.id] = design.printedLevel(of: $1.id, in: factor)
-                })
-        }
-        return settings
-            + variants.variedComponents.filter { !design.hiddenFactors.contains($0) }.map {
-                column(ofComponent: $0, title: design.titles[$0], variants)
-            }
-    }
-
-    private static func column(ofComponent name: String, title: String?, _ variants: [Variant]) -> LevelColumn
-    {
-        var texts: [String: String] = [:]
-        for variant in variants {
-            guard let component = variant.components.first(where: { $0.name == name }) else { continue }
-            texts[variant.id] = ComponentLevel.isOff(component.value) ? "✗" : "✓"
-        }
-        return LevelColumn(title: title ?? name, isComponent: true, texts: texts)
-    }
-
-    /// The column with check marks if its levels mean on and off, as those of a script's flag do.
-    var withCheckMarks: LevelColumn {
-        let states = texts.compactMapValues(ComponentLevel.isOn)
-        guard !isComponent, states.count == texts.count else { return self }
-        return LevelColumn(title: title, isComponent: true, texts: states.mapValues { $0 ? "✓" : "✗" })
-    }
-
-    var column: Table.Column { Table.Column(title, isComponent ? .centre : .trailing) }
-
-    func cell(_ variant: Variant) -> Table.Cell { Table.Cell(texts[variant.id] ?? NumberFormat.missing) }
-}
-
 /// The variants with their levels and values, the verdicts of the planned comparisons, and the charts.
+///
+/// A factor is something that the experiment varies, such as `steps` or the component FrameInit, and a level is a variant's
+/// value of it. A planned comparison, or step, is between two variants that differ in exactly one factor.
 struct FactorSection: ReportSection {
     let context: ReportContext
 
@@ -126,8 +39,8 @@ struct FactorSection: ReportSection {
             guard order.count > 1, !design.variedSettings.isEmpty else { return nil }
             let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }
             let isTested = tests.allSatisfy { $0?.isTested == true }
-            let close = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
-            let others = content.variants.filter { close.contains($0.id) }.map(\.title)
+            let tiedIDs = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
+            let others = content.variants.filter { tiedIDs.contains($0.id) }.map(\.title)
             let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
             let isDisputed = context.aggregates.isDisputed(order[0], in: metric)
             let best = isDisputed ? NumberFormat.missing : content.title(of: order[0])
@@ -227,13 +140,13 @@ extension FactorSection {
             let change = removesComponents ? factor : "\(factor) \(levels[0]) → \(levels[1])"
             return [Table.Cell(change), Table.Cell(baseline?.title ?? step.baseline)]
                 + metrics.map { metric in
-                    guard let found = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
+                    guard let test = byStep[step]?.first(where: { $0.metric == metric.id })?.assessment
                     else {
                         return Table.Cell("not tested")
                     }
-                    tests.append(found)
+                    tests.append(test)
                     return Table.Cell(
-                        [.text(NumberFormat.signed(found.difference, of: metric) + " "), found.span],
+                        [.text(NumberFormat.signed(test.difference, of: metric) + " "), test.span],
                         weights: [metric.weights])
                 }
         }
@@ -324,47 +237,5 @@ extension FactorSection {
                     + (others.isEmpty ? "." : "; the others are listed below.")),
         ])
         return others.isEmpty ? [finding] : [finding, .list(others.map { [.text($0.sentence)] })]
-    }
-}
-
-/// The time and the operations that generating a video takes, for ConsistI2V's variants.
-struct CostSection: ReportSection {
-    let context: ReportContext
-
-    var blocks: [Block] {
-        costTable(content.variants.filter { $0.paperRow != nil }).map { [.table($0)] } ?? []
-    }
-
-    private func costTable(_ variants: [Variant]) -> Table? {
-        guard variants.contains(where: { variant in content.costs.contains { $0.variantID == variant.id } })
-        else {
-            return nil
-        }
-        let isAblation = variants.isAblation
-        return Table(
-            "costs",
-            "Cost of generation.",
-            "Time was measured in this experiment. TFLOP are counted for one forward pass of the U-Net: "
-                + "all matrix products, or like the paper's profiler, which skips fused attention.",
-            Table.texts(isAblation ? "Variant" : "Model")
-                + Table.numbers(
-                    "Seconds per video ↓", "U-Net TFLOP ↓",
-                    "U-Net TFLOP, paper's count ↓"),
-            variants.map { [Table.Cell($0.title)] + cost(of: $0) })
-    }
-
-    private func cost(of variant: Variant) -> [Table.Cell] {
-        /// Four digits, which tell the paper's variants apart.
-        func teraflops(_ operations: Double?) -> String {
-            guard let operations, operations >= 1e12 else {
-                return NumberFormat.significant(operations.map { $0 / 1e12 })
-            }
-            return NumberFormat.fixed(operations / 1e12, decimals: 3)
-        }
-        let cost = content.costs.first { $0.variantID == variant.id }
-        return [
-            NumberFormat.significant(cost?.secondsPerVideo),
-            teraflops(cost?.flopsPerForward), teraflops(cost?.profiledFlopsPerForward),
-        ].map { Table.Cell($0) }
     }
 }

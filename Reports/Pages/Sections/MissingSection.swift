@@ -32,9 +32,11 @@ struct MissingSection: ReportSection {
             title: ["Missing values and how to get them."],
             columns: Table.texts("Metric") + Table.numbers("Videos")
                 + Table.texts("Status", "Why", "What to do"),
-            rows: gaps.grouped(by: \.facts).map { alike in
-                let titles = alike.map(\.metric).joined(separator: ", ")
-                return ([titles] + alike[0].facts).map { Table.Cell($0.isEmpty ? NumberFormat.missing : $0) }
+            rows: gaps.grouped(by: \.facts).map { sameReason in
+                let titles = sameReason.map(\.metric).joined(separator: ", ")
+                return ([titles] + sameReason[0].facts).map {
+                    Table.Cell($0.isEmpty ? NumberFormat.missing : $0)
+                }
             })
         return [.heading(2, "Not computed"), .table(table)]
     }
@@ -44,7 +46,10 @@ struct MissingSection: ReportSection {
         /// Videos, status, reason and remedy.
         var facts: [String]
 
-        init(_ metric: String, _ facts: [String]) { (self.metric, self.facts) = (metric, facts) }
+        init(_ metric: String, _ facts: [String]) {
+            self.metric = metric
+            self.facts = facts
+        }
     }
 
     /// The reason and its remedy. Only `score`, whose test set is `videos`, has options for prompts and images.
@@ -69,12 +74,12 @@ struct FailureSection: ReportSection {
 
     var blocks: [Block] {
         let rows = content.failureGroups.map { group -> [Table.Cell] in
-            let ofSet = group.videos.isEmpty
+            let isOfWholeSet = group.videos.isEmpty
             return [
                 Table.Cell(group.stages.joined(separator: ", ")),
                 Table.Cell(content.title(of: group.variantID)),
-                Table.Cell(ofSet ? NumberFormat.missing : "\(group.videos.count)"),
-                ofSet ? "the set" : Table.Cell([.code(group.names(atMost: Self.namedVideos))]),
+                Table.Cell(isOfWholeSet ? NumberFormat.missing : "\(group.videos.count)"),
+                isOfWholeSet ? "the set" : Table.Cell([.code(group.names(atMost: Self.namedVideos))]),
                 Table.Cell(group.reason),
             ]
         }

@@ -8,7 +8,8 @@ package struct PeopleSection {
 
     /// - Parameter content: the report that the study stands in; its variants and metrics give the names.
     package init(_ people: ReportContent.People, in content: ReportContent) {
-        (self.people, self.content) = (people, content)
+        self.people = people
+        self.content = content
     }
 
     package var blocks: [Block] {
@@ -30,11 +31,11 @@ package struct PeopleSection {
             people.form == .scale
                 ? NumberFormat.fixed(value, decimals: 2) : NumberFormat.fixed(value, decimals: 1, scale: 100)
         }
-        let equal = text(1 / Double(max(1, variantIDs.count)))
+        let strengthIfEqual = text(1 / Double(max(1, variantIDs.count)))
         let measure =
             switch people.form {
             case .best: "Share of samples where a model was among the best, %"
-            case .pairs: "Bradley-Terry strength, % (equal models: \(equal))"
+            case .pairs: "Bradley-Terry strength, % (equal models: \(strengthIfEqual))"
             case .scale: "Mean rating, 1 to 5"
             }
         return Table(
@@ -63,12 +64,12 @@ package struct PeopleSection {
         interval.map { " [\(text($0.lower)), \(text($0.upper))]" } ?? ""
     }
 
-    private static func share(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2) }
+    private static func twoDecimals(_ value: Double) -> String { NumberFormat.fixed(value, decimals: 2) }
 
     package func finding(_ question: ReportContent.People.Question) -> String {
         let agreement =
             question.agreement.map {
-                "Krippendorff’s alpha is \(Self.share($0))\(Self.ends(question.agreementInterval, Self.share)) (1: full agreement, 0: "
+                "Krippendorff’s alpha is \(Self.twoDecimals($0))\(Self.ends(question.agreementInterval, Self.twoDecimals)) (1: full agreement, 0: "
                     + "chance)."
             } ?? "Agreement is unknown: no two people judged the same videos differently."
         let needs = question.needs.map { need in
@@ -109,11 +110,11 @@ package struct PeopleSection {
             }
             return (metric, found)
         }
-        let belowAll = -2.0
+        let valueIfMissing = -2.0
         var rows = all.filter { _, found in found.contains { $0 != nil } }
         rows.sort { one, other in
-            let first: Double = one.1[0]?.value ?? belowAll
-            return first > other.1[0]?.value ?? belowAll
+            let first: Double = one.1[0]?.value ?? valueIfMissing
+            return first > other.1[0]?.value ?? valueIfMissing
         }
         return Table(
             "human-agreement", category.map { "\($0)." } ?? "Rank correlation of each metric with people.",
@@ -126,7 +127,8 @@ package struct PeopleSection {
                 [Table.Cell(metric.titleWithArrow)]
                     + correlations.map { found in
                         found.map {
-                            Table.Cell(Self.share($0.value), suffix: Self.ends($0.interval, Self.share))
+                            Table.Cell(
+                                Self.twoDecimals($0.value), suffix: Self.ends($0.interval, Self.twoDecimals))
                         }
                             ?? Table.Cell(NumberFormat.missing)
                     } + ["\(correlations.compactMap { $0?.videos }.max() ?? 0)"]

@@ -37,21 +37,23 @@ struct PublishedStep {
                     let second = report.aggregates.group(variantID: after.id, metric: metric.id)?.summary,
                     first.count == second.count
                 else { return nil }
-                let ours = [first.mean, second.mean].map { NumberFormat.cell($0, of: metric) }
-                let theirs = [old, new].map { NumberFormat.fixed($0, decimals: column.decimals ?? 2) }
-                var chance: String?
+                let ourValues = [first.mean, second.mean].map { NumberFormat.cell($0, of: metric) }
+                let publishedValues = [old, new].map {
+                    NumberFormat.fixed($0, decimals: column.decimals ?? 2)
+                }
+                var significance: String?
                 if let test = report.test(VariantContrast(after.id, against: before.id), metric),
                     test.isTested, let pValue = test.adjustedPValue
                 {
-                    chance =
+                    significance =
                         "is \(test.isSignificant ? "" : "not ")significant (\(NumberFormat.chance(pValue)))"
                 }
                 return PublishedStep(
                     metric: metric, agrees: (second.mean - first.mean) * (new - old) > 0,
                     sentence:
-                        "“\(after.title)”: \(metric.title) changes from \(ours[0]) to \(ours[1]) here, from "
-                        + "\(theirs[0]) to \(theirs[1]) in the paper. The difference here "
-                        + "\(chance ?? "was not tested").")
+                        "“\(after.title)”: \(metric.title) changes from \(ourValues[0]) to \(ourValues[1]) here, from "
+                        + "\(publishedValues[0]) to \(publishedValues[1]) in the paper. The difference here "
+                        + "\(significance ?? "was not tested").")
             }
         }
     }

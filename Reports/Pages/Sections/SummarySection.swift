@@ -54,10 +54,11 @@ struct SummarySection: ReportSection {
                     + (content.setValues.isEmpty ? "." : "; distribution metrics have one value per \(noun).")
             )
         ]
-        let scaled = metrics.filter { $0.scale != 1 }.grouped(by: \.scale).map { alike in
+        let scaled = metrics.filter { $0.scale != 1 }.grouped(by: \.scale).map { sameScale in
             let names =
-                alike.count == metrics.count ? "all values" : alike.map(\.title).joined(separator: ", ")
-            return "Multiplied by \(NumberFormat.short(alike[0].scale)): \(names)."
+                sameScale.count == metrics.count
+                ? "all values" : sameScale.map(\.title).joined(separator: ", ")
+            return "Multiplied by \(NumberFormat.short(sameScale[0].scale)): \(names)."
         }
         table.explanation = [.text(" \(context.countPhrase).")]
         table.add(
@@ -151,7 +152,8 @@ struct IntervalSection: ReportSection {
             content.variants.contains { context.grid[$0.id, metric]?.interval != nil }
         }
         guard hasIntervals else { return [] }
-        let (bootstrap, hasRates) = (report.bootstrap, metrics.contains { $0.isRate == true })
+        let bootstrap = report.bootstrap
+        let hasRates = metrics.contains { $0.isRate == true }
         var table = byVariant("intervals", metrics) { metric, variant in
             guard let result = context.grid[variant.id, metric] else {
                 return Table.Cell(NumberFormat.missing)

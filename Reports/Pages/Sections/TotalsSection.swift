@@ -37,9 +37,10 @@ struct TotalsSection: ReportSection {
                         cell(scores[$0], weights: report.weights(of: $0, in: scores))
                     }
             },
-            note: found.filter { !$0.missing.isEmpty }.grouped(by: \.missing).map { alike in
-                let models = alike.map { "“\(content.title(of: $0.variantID))”" }.joined(separator: ", ")
-                return .text("No values of \(alike[0].missing.joined(separator: ", ")) for \(models). ")
+            note: found.filter { !$0.missing.isEmpty }.grouped(by: \.missing).map { sameMissing in
+                let models = sameMissing.map { "“\(content.title(of: $0.variantID))”" }.joined(
+                    separator: ", ")
+                return .text("No values of \(sameMissing[0].missing.joined(separator: ", ")) for \(models). ")
             })
         return [.heading(2, "\(name) scores"), .table(table.explained(nil))]
     }
@@ -68,12 +69,12 @@ struct TotalsSection: ReportSection {
         guard !found.isEmpty else { return [] }
         let dimensions = Set(VBenchTotals.dimensions.map(\.metric))
         let weights = content.metrics.filter { dimensions.contains($0.id) }.map(\.weights)
-        let isOwn = content.testSet.id == PublishedResults.TableID.vbenchTestSet
+        let isOfVBenchSamples = content.testSet.id == PublishedResults.TableID.vbenchTestSet
         let table = Table(
             "vbench-i2v-totals",
             "Weighted means of the nine dimensions (×100).",
             "With VBench's limits and weights; the total is the mean of both scores. Brackets: 95 % intervals."
-                + (isOwn
+                + (isOfVBenchSamples
                     ? ""
                     : " The samples are not VBench-I2V's: do not compare the totals with its leaderboard."),
             [context.variantColumn] + Table.numbers(VBenchTotals.Part.allCases.map { "\($0.title) ↑" }),

@@ -11,7 +11,9 @@ struct VerdictLegend {
         margin = (margins ?? Margins()).words(for: metrics)
     }
 
-    var sentences: [String] { [equivalence, correction, kernel, openVerdicts].compactMap(\.self) + reasons }
+    var sentences: [String] {
+        [equivalence, correction, kernel, meaningOfUndecided].compactMap(\.self) + reasons
+    }
 
     private var equivalence: String? {
         guard assessments.contains(where: \.isTested) else { return nil }
@@ -31,7 +33,7 @@ struct VerdictLegend {
             "For distribution metrics, the interval is that of the metric, but p is that of \(Phrase.list(names, last: "or"))."
     }
 
-    private var openVerdicts: String? {
+    private var meaningOfUndecided: String? {
         guard assessments.contains(where: { $0.verdict == .notEnoughData && $0.notTested == nil }) else {
             return nil
         }
@@ -44,8 +46,8 @@ struct VerdictLegend {
     /// The reasons why some differences were not tested. Confounds are omitted, because they have their own caveats.
     private var reasons: [String] {
         let shortfalls = assessments.filter { !$0.isWithheld }.compactMap(\.notTested).grouped(by: \.reason)
-        return shortfalls.compactMap { alike in
-            alike.max { $0.needed ?? 0 < $1.needed ?? 0 }.map { "Not tested: \($0.text)." }
+        return shortfalls.compactMap { sameReason in
+            sameReason.max { $0.needed ?? 0 < $1.needed ?? 0 }.map { "Not tested: \($0.text)." }
         }
     }
 }

@@ -4,6 +4,9 @@ import Records
 import Statistics
 
 /// The videos to look at first, with their files.
+///
+/// With several models, these are the videos that lost most against the baseline's video of the same sample, and those with
+/// events such as a freeze. With one model, or without such videos, they are the videos with the worst scores.
 struct WorstCaseSection: ReportSection {
     let context: ReportContext
 
@@ -25,8 +28,8 @@ struct WorstCaseSection: ReportSection {
     var blocks: [Block] {
         let cases = report.worstVideos
         let hasOneModel = content.variants.count(where: \.competes) == 1
-        let ofScores = hasOneModel || cases.isEmpty ? tableOfLowestScores : nil
-        guard var table = ofScores ?? table(of: cases) else { return [] }
+        let lowestScoresTable = hasOneModel || cases.isEmpty ? tableOfLowestScores : nil
+        guard var table = lowestScoresTable ?? table(of: cases) else { return [] }
         table.keyColumns = 2
         if content.storedVideos.values.joined().contains(where: { $0.path?.hasPrefix("videos/") == true }) {
             table.add(notes: ["The paths of generated videos start in the results folder."])
