@@ -14,7 +14,8 @@ package struct Ablation: Sendable, Hashable, Codable {
     package init(
         frameInit: Bool = true, temporalConditioning: Bool = true, spatialConditioning: Bool = true
     ) {
-        (self.frameInit, self.temporalConditioning) = (frameInit, temporalConditioning)
+        self.frameInit = frameInit
+        self.temporalConditioning = temporalConditioning
         self.spatialConditioning = spatialConditioning
     }
 
@@ -108,6 +109,7 @@ package struct GridPoint: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey { case steps, stopFrequency }
 
     package init(steps: Int?, stopFrequency: Double?) {
-        (self.steps, self.stopFrequency) = (steps, stopFrequency)
+        self.steps = steps
+        self.stopFrequency = stopFrequency
     }
 }

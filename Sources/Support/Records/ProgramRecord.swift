@@ -47,8 +47,9 @@ package enum FloatRange: String, Sendable, Hashable, CaseIterable {
 
 /// The code behind the stored results of one variant of a custom model, or of one custom metric.
 ///
-/// Keys must be known before a worker starts, but what it imports is known only afterwards. So keys have just the name of
-/// the code, `revision`, and this record says which files that name stands for.
+/// A stored result is reused only if its key is unchanged, so the key should cover the user's code. But the key is needed
+/// before the script runs, and the files that the script imports are known only afterwards. The key therefore has just a name
+/// for the state of the code, `revision`, and this record lists the files and hashes that the name stands for.
 package struct ProgramRecord: Sendable, Hashable {
     /// The other parts of the key: name, version, weights and options.
     package var settings: [String: String]

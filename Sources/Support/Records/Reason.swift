@@ -204,25 +204,26 @@ extension Reason {
 
     /// Restores a reason from its `parts`. Returns nil for a kind that this version does not know.
     package init?(parts: some Collection<String>) {
-        let (kind, rest) = (parts.first, Array(parts.dropFirst()))
-        switch (kind, rest.count) {
+        let kind = parts.first
+        let arguments = Array(parts.dropFirst())
+        switch (kind, arguments.count) {
         case ("lacks", 1):
-            guard let input = MetricInput(rawValue: rest[0]) else { return nil }
+            guard let input = MetricInput(rawValue: arguments[0]) else { return nil }
             self = .lacks(input)
-        case ("no video", 2): self = .noVideo(variantID: rest[0], number: Int(rest[1]) ?? 0)
-        case ("unscored", 1): self = .unscored(metric: rest[0])
+        case ("no video", 2): self = .noVideo(variantID: arguments[0], number: Int(arguments[1]) ?? 0)
+        case ("unscored", 1): self = .unscored(metric: arguments[0])
         case ("left out", 2...), ("about", 2...):
-            guard let reason = Reason(parts: rest.dropFirst()) else { return nil }
-            self = kind == "about" ? .about(rest[0], reason) : .leftOut(metric: rest[0], reason)
+            guard let reason = Reason(parts: arguments.dropFirst()) else { return nil }
+            self = kind == "about" ? .about(arguments[0], reason) : .leftOut(metric: arguments[0], reason)
         case ("too short", 3):
-            guard let needed = Int(rest[1]), let found = Int(rest[2]) else { return nil }
-            self = .tooShort(for: rest[0].isEmpty ? nil : rest[0], needed: needed, found: found)
-        case ("other", 1): self = .other(rest[0])
-        case ("other samples", 1): self = .otherSamples(testSet: rest[0])
-        case ("several clips", 2): self = .severalClips(rest[0], rest[1])
-        case ("open question", 1): self = .openQuestion(rest[0])
-        case ("crashed", 1): self = .crashed(signal: rest[0])
-        case ("changed", 2): self = .changed(expected: rest[0], found: rest[1])
+            guard let needed = Int(arguments[1]), let found = Int(arguments[2]) else { return nil }
+            self = .tooShort(for: arguments[0].isEmpty ? nil : arguments[0], needed: needed, found: found)
+        case ("other", 1): self = .other(arguments[0])
+        case ("other samples", 1): self = .otherSamples(testSet: arguments[0])
+        case ("several clips", 2): self = .severalClips(arguments[0], arguments[1])
+        case ("open question", 1): self = .openQuestion(arguments[0])
+        case ("crashed", 1): self = .crashed(signal: arguments[0])
+        case ("changed", 2): self = .changed(expected: arguments[0], found: arguments[1])
         default:
             guard let plain = kind.flatMap(Plain.init) else { return nil }
             self = .plain(plain)

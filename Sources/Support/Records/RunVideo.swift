@@ -95,7 +95,12 @@ package struct VideoFile: Sendable, Hashable, Codable {
         sha256: String, path: String, frames: Int, width: Int, height: Int, framesPerSecond: Double,
         traits: [FileTrait] = []
     ) {
-        (self.sha256, self.path, self.frames, self.width) = (sha256, path, frames, width)
-        (self.height, self.framesPerSecond, self.traits) = (height, framesPerSecond, traits)
+        self.sha256 = sha256
+        self.path = path
+        self.frames = frames
+        self.width = width
+        self.height = height
+        self.framesPerSecond = framesPerSecond
+        self.traits = traits
     }
 }

@@ -1,5 +1,8 @@
 /// A finding of planning or scoring that changes the meaning of some scores. It becomes a `Caveat` of every table that shows
 /// them.
+///
+/// Reference clips are the parts of real videos that generated videos are compared with. Their stride is the number of real
+/// frames per frame of the clip. `ScoreFact+Text.swift` has the sentence for each kind.
 package struct ScoreFact: Sendable, Hashable, Codable {
     /// Plans store some of these, so cases and labels keep their names.
     package enum Kind: Sendable, Hashable, Codable {

@@ -52,9 +52,9 @@ package struct VideoInputs: Sendable, Hashable, Codable {
 
     private mutating func take(_ fields: [WritableKeyPath<SemanticLabels, String?>], from other: VideoInputs)
     {
-        var ownLabels = labels ?? SemanticLabels()
-        for field in fields { ownLabels[keyPath: field] = other.labels?[keyPath: field] }
-        labels = ownLabels.nonEmpty
+        var mergedLabels = labels ?? SemanticLabels()
+        for field in fields { mergedLabels[keyPath: field] = other.labels?[keyPath: field] }
+        labels = mergedLabels.nonEmpty
     }
 
     /// An input that features of text are made from; nil if it is missing, and for other inputs.
@@ -112,7 +112,8 @@ package struct ScoreKey: Sendable, Hashable {
     ) {
         self.metric = metric.id
         version = metric.version
-        // The identity of a custom metric also has its file's name and this program's arithmetic.
+        // A custom metric's `identity` also covers its file's name and i2vbench's arithmetic, which do not change its scores.
+        // Its key has the hash of its program and options instead.
         weights = (metric.program == nil ? metric.identity : metric.components?.first?.weights.sha256) ?? ""
         self.video = video
         self.assumedRate = assumedRate

@@ -38,8 +38,8 @@ extension Variant {
         guard ["ConsistI2V", "Look-back"].contains(published) else { return name }
         switch standIn {
         case .small:
-            let rest = name.dropFirst(published.count)
-            return "small model" + (rest == " (weights small)" ? "" : rest)
+            let suffix = name.dropFirst(published.count)
+            return "small model" + (suffix == " (weights small)" ? "" : suffix)
         case .demo: return "demo \(name)"
         case .random, nil: return name
         }
@@ -56,10 +56,10 @@ extension [Variant] {
     /// The facts that warn of stand-in models among these variants.
     package var standInFacts: [ScoreFact] {
         var facts: [ScoreFact] = []
-        for alike in grouped(by: \.standIn) {
-            guard let model = alike[0].standIn else { continue }
-            let variants = alike.map(\.id)
-            if model == .small, Set(alike.compactMap(\.toggles)).count > 1 {
+        for sameStandIn in grouped(by: \.standIn) {
+            guard let model = sameStandIn[0].standIn else { continue }
+            let variants = sameStandIn.map(\.id)
+            if model == .small, Set(sameStandIn.compactMap(\.toggles)).count > 1 {
                 facts.append(ScoreFact(.emptyAblation, variants: variants))
             }
             facts.append(ScoreFact(.standIn(model), variants: variants))

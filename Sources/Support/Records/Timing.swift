@@ -26,9 +26,14 @@ public struct Timing: Sendable, Hashable, Codable {
         stage: String, videos: Int = 1, seconds: Double, peakMemory: Int? = nil, flops: Double? = nil,
         profiledFlops: Double? = nil, repetitions: Int? = nil, operations: Double? = nil
     ) {
-        (self.stage, self.videos, self.seconds, self.peakMemory) = (stage, videos, seconds, peakMemory)
-        (self.flops, self.profiledFlops) = (flops, profiledFlops)
-        (self.repetitions, self.operations) = (repetitions, operations)
+        self.stage = stage
+        self.videos = videos
+        self.seconds = seconds
+        self.peakMemory = peakMemory
+        self.flops = flops
+        self.profiledFlops = profiledFlops
+        self.repetitions = repetitions
+        self.operations = operations
     }
 
     /// Operations a second that were reached; nil without a time or operations.

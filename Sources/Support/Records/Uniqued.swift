@@ -8,7 +8,8 @@ extension Sequence {
 
     /// Groups the elements by key. The groups are in the order of their first elements.
     package func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-        var (indices, groups): ([Key: Int], [[Element]]) = ([:], [])
+        var indices: [Key: Int] = [:]
+        var groups: [[Element]] = []
         for element in self {
             let key = key(element)
             if let index = indices[key] {

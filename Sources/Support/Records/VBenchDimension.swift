@@ -74,7 +74,8 @@ package struct VBenchDimension: Sendable, Hashable {
     /// Custom videos always have clips of 2 seconds. Two prompts of `appearance_style` have 10, because they belong to
     /// `overall_consistency` as well.
     package var otherClipSeconds: Int? {
-        clipSeconds != Self.usualClipSeconds ? Self.usualClipSeconds : name == "appearance_style" ? 10 : nil
+        if clipSeconds != Self.usualClipSeconds { return Self.usualClipSeconds }
+        return name == "appearance_style" ? 10 : nil
     }
 
     /// Id of the variant with clips of `otherClipSeconds`.

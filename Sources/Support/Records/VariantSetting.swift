@@ -1,4 +1,6 @@
 /// The value that one setting has in a variant, and where that value comes from.
+///
+/// A setting whose value differs between the variants of an experiment is a factor, and its values are its levels.
 package struct VariantSetting: Sendable, Hashable, Codable {
     /// The source of a value.
     package enum Origin: String, Sendable, Hashable, Codable {
@@ -142,8 +144,8 @@ extension GeneratorIdentity {
         let isCustom = id == Self.customID
         let hidden = isCustom ? Self.internalCustomKeys : Self.internalKeys
         return settings.filter { !hidden.contains($0.key) }.map { key, value in
-            let isOwnName = isCustom && key != Self.negativePromptKey
-            let name = isOwnName ? key : Self.optionNames[key] ?? key.replacing("_", with: "-")
+            let keepsKeyAsName = isCustom && key != Self.negativePromptKey
+            let name = keepsKeyAsName ? key : Self.optionNames[key] ?? key.replacing("_", with: "-")
             return VariantSetting(name, VariantSetting.text(ofNumber: value))
         }.sorted { $0.name < $1.name }
     }

@@ -1,4 +1,7 @@
 /// The facts about a finished video that the table of videos has, in addition to its sample's inputs.
+///
+/// A finished video is one that was made elsewhere, and is only scored. The table of videos lists each such file with the
+/// sample, prompt, image and reference that it was matched with.
 package struct VideoRow: Sendable, Hashable {
     /// Something that a video was matched with.
     package enum Link: String, Sendable, CaseIterable { case sample, prompt, image, reference }

@@ -29,7 +29,9 @@ package struct WeightIdentity: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey { case provenance, name, sha256 }
 
     package init(provenance: Provenance, name: String, sha256: String) {
-        (self.provenance, self.name, self.sha256) = (provenance, name, sha256)
+        self.provenance = provenance
+        self.name = name
+        self.sha256 = sha256
     }
 }
 
@@ -45,6 +47,8 @@ package struct NetworkWeights: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey { case extractor, version, weights, arithmetic }
 
     package init(extractor: String, version: Int, weights: WeightIdentity) {
-        (self.extractor, self.version, self.weights) = (extractor, version, weights)
+        self.extractor = extractor
+        self.version = version
+        self.weights = weights
     }
 }

@@ -1,4 +1,5 @@
-/// The frames that the values of one part of a score belong to, in a video of F frames that count from 0.
+/// Says which frame each number in a list of per-frame values belongs to, in a video of F frames that count from 0. A score may
+/// store several such lists, which are called its parts, such as `cos_previous` of subject consistency.
 ///
 /// Stored plans and the SQL views use the raw values, so these never change.
 package enum FrameAxis: String, Sendable, Hashable, Codable {

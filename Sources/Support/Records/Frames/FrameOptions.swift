@@ -57,12 +57,12 @@ public struct FrameOptions: Sendable, Hashable {
     public mutating func add(_ option: Option, _ text: String) throws(InvalidValue) {
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
             let word = part.drop(while: \.isWhitespace)
-            let sign = word.lastIndex(of: "=")
+            let equalsIndex = word.lastIndex(of: "=")
             let entry = Entry(
-                option: option, model: sign.map { String(word[..<$0]) },
-                value: String(sign.map { word[word.index(after: $0)...] } ?? word))
-            var trial = FrameSelection()
-            guard Self.apply(entry, to: &trial) else {
+                option: option, model: equalsIndex.map { String(word[..<$0]) },
+                value: String(equalsIndex.map { word[word.index(after: $0)...] } ?? word))
+            var scratchSelection = FrameSelection()
+            guard Self.apply(entry, to: &scratchSelection) else {
                 throw InvalidValue(option: option, problem: "expected \(option.expected), found “\(word)”")
             }
             if entry.model != nil, option.isShared {
@@ -92,8 +92,8 @@ public struct FrameOptions: Sendable, Hashable {
     /// - Parameter names: the names of one model, the most specific first; empty for the values that all models share.
     package func selection(for names: [String] = []) -> FrameSelection {
         var selection = FrameSelection()
-        let ownEntries = names.reversed().flatMap { name in entries.filter { $0.model == name } }
-        for entry in entries.filter({ $0.model == nil }) + ownEntries {
+        let modelEntries = names.reversed().flatMap { name in entries.filter { $0.model == name } }
+        for entry in entries.filter({ $0.model == nil }) + modelEntries {
             _ = Self.apply(entry, to: &selection)
         }
         return selection

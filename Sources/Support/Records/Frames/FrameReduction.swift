@@ -21,7 +21,8 @@ package struct FrameReduction: Sendable, Hashable, Codable {
     package static let protocolName = "common"
     package static let option = "--protocol \(protocolName)"
 
-    /// Steps of at least two frames are never more uneven than this. On real clips, it changes flickering by a tenth of its margin.
+    /// The largest `unevenness` that counts as slight. A fractional step keeps frames at uneven distances: 2.5 alternates
+    /// between 3 and 2. No step of 2 or more exceeds this value. On real clips, it changes flickering by a tenth of its margin.
     package static let slightUnevenness = 0.045
 
     package var source: Format

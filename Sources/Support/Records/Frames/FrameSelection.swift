@@ -176,6 +176,9 @@ extension FrameCrop: CustomStringConvertible {
 /// Applies a `FrameSelection` to one video and its reference: it gives the reference frame that each frame is compared with.
 ///
 /// Frames of the reference are counted within the clip that the test set's protocol takes from it.
+///
+/// For example, with a video at 8 fps and a reference at 24 fps, `step` is 3, and frames 0, 1 and 2 are compared with reference
+/// frames 0, 3 and 6. Conditioning frames are those that the model was given as input. They are not scored.
 package struct FramePairing: Sendable, Hashable {
     package let selection: FrameSelection
     /// Frames of the reference video per frame of the video.
@@ -205,7 +208,11 @@ package struct FramePairing: Sendable, Hashable {
 
     /// How many frames at the start of the video are not scored. By default, those up to the reference's first frame.
     package var skippedFrames: Int {
-        selection.conditioningFrames ?? (offset > 0 ? 0 : Int((Double(-offset) / step).rounded()) + 1)
+        if let conditioningFrames = selection.conditioningFrames { return conditioningFrames }
+        // With a positive offset, the video starts after the reference's first frame.
+        guard offset <= 0 else { return 0 }
+        let frameAtReferenceStart = Int((Double(-offset) / step).rounded())
+        return frameAtReferenceStart + 1
     }
 
     /// The pairs without the conditioning frames, as positions among all pairs of a video of this length.

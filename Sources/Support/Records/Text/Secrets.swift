@@ -3,6 +3,10 @@ import Foundation
 /// Recognises credentials. Options are stored and published with the results, so they must not have any.
 ///
 /// Only what is clearly a credential counts: models also have options such as `max_tokens`, `id_token` or a trigger word in `token`.
+///
+/// A value is judged together with its name, which is split into words. After a clear name such as `api_key` or `password`,
+/// nearly any value counts, except placeholders and references such as `$API_KEY`. After a vague name such as `token`, the
+/// value must also have a known prefix such as `sk-`, or a long run of letters and digits.
 package enum Secrets {
     /// The text that is shown in place of a credential.
     package static let mask = "***"
@@ -110,10 +114,13 @@ package enum Secrets {
     private static func assignments(in text: String) -> [Assignment] {
         guard mentions(keyWords.union(passwordWords), in: text) else { return [] }
 
-        let ending = #/(?i)key|token|secret|passw(?:or)?d|authorization/#
-        let rest = #/(?i)(["']?\s?[=:]\s?|["'],\s?|\s)["']?(?:bearer |basic )?([^\s"',&;}\]]+)( [a-z])?/#
-        return text.ranges(of: ending).compactMap { end in
-            guard let (_, separator, value, nextWord) = text[end.upperBound...].prefixMatch(of: rest)?.output
+        let nameEnding = #/(?i)key|token|secret|passw(?:or)?d|authorization/#
+        let separatorAndValue =
+            #/(?i)(["']?\s?[=:]\s?|["'],\s?|\s)["']?(?:bearer |basic )?([^\s"',&;}\]]+)( [a-z])?/#
+        return text.ranges(of: nameEnding).compactMap { end in
+            guard
+                let (_, separator, value, nextWord) = text[end.upperBound...].prefixMatch(
+                    of: separatorAndValue)?.output
             else { return nil }
             let name = String(
                 text[..<end.upperBound].reversed().prefix { $0.isLetter || $0.isNumber || "_-".contains($0) }
@@ -129,7 +136,7 @@ package enum Secrets {
     private static func namesCredential(_ words: [String]) -> Bool {
         guard let last = words.last else { return false }
         let isForAccess = words.dropLast().last.map(accessWords.contains) == true
-        return passwordWords.contains(last) || keyWords.contains(last) && isForAccess
+        return passwordWords.contains(last) || (keyWords.contains(last) && isForAccess)
     }
 
     private static func isCredential(_ name: String, value: String) -> Bool {
@@ -156,10 +163,10 @@ package enum Secrets {
     /// `your-password`.
     private static func isPassword(_ value: String) -> Bool {
         let runs = runs(of: value)
-        let describes =
+        let isPlaceholder =
             runs.allSatisfy(isWord)
             && runs.contains { $0.lowercased().hasPrefix("pass") || keyWords.contains($0.lowercased()) }
-        return !isReference(value) && !describes && !runs.allSatisfy(isFiller)
+        return !isReference(value) && !isPlaceholder && !runs.allSatisfy(isFiller)
     }
 
     /// Whether a value stands for no credential, or only says where one is or what belongs there.

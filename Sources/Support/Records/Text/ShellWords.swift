@@ -22,8 +22,8 @@ package struct ShellWords: Sendable, Equatable {
             } else if character == "\\" {
                 isEscaped = true
                 word = word ?? ""
-            } else if let open = quote {
-                if character == open { quote = nil } else { word = (word ?? "") + String(character) }
+            } else if let openQuote = quote {
+                if character == openQuote { quote = nil } else { word = (word ?? "") + String(character) }
             } else if character == "'" || character == "\"" {
                 quote = character
                 word = word ?? ""

@@ -11,7 +11,7 @@ extension Sequence<String> {
     /// The name itself if it is listed, otherwise the only listed one that is spelt alike.
     package func spelt(like name: String) -> String? {
         if contains(name) { return name }
-        let alike = filter { Spelling($0) == Spelling(name) }
-        return alike.count == 1 ? alike[0] : nil
+        let matches = filter { Spelling($0) == Spelling(name) }
+        return matches.count == 1 ? matches[0] : nil
     }
 }
