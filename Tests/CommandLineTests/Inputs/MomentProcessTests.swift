@@ -57,6 +57,18 @@ struct MomentProcessTests {
         #expect(try ids() == ["film", "film@30", "film@500", "film@60"])
     }
 
+    @Test func adviceOnMomentsInReferenceVideosIsTried() throws {
+        let rows = starts.map { "films/film.mkv,at \($0),\($0)\n" }
+        try model.project.write("video,prompt,offset\n" + rows.joined(), to: "list.csv")
+        let score = "score perfect=made --prompts list.csv --reference films --metrics psnr"
+        let errors = try model.project.run(line: score, status: 64).errors
+        #expect(errors.contains("--column start_frame=offset"))
+        #expect(errors.contains("3 videos, 3 prompts"))
+        #expect(
+            try model.results(score + " --column start_frame=offset").summary("psnr", of: "perfect").mean
+                == 100)
+    }
+
     @Test(arguments: ["--prompts list.csv --reference films", "--reference list.csv"])
     func finishedVideosAreComparedWithTheirMoments(options: String) throws {
         let results = try model.results("score perfect=made \(options) --metrics psnr,fid --weights demo")

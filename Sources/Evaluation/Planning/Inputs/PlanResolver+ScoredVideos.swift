@@ -28,7 +28,22 @@ extension PlanResolver {
         let selection = try selection(configuration, in: testSet)
         let scored = found.videos(of: selection.samples)
         let references = try GivenReferences(configuration.reference, scored: Set(scored.map(\.sha256)))
-        let matching = try ClipMatching(references.videos, with: found.table, configuration)
+        let matching: ClipMatching
+        do {
+            matching = try ClipMatching(references.videos, with: found.table, configuration)
+        } catch TestSetError.question(let question) {
+            let tried = question.tried(counting: "video") { changes in
+                var changed = registry
+                changed.inputOptions = registry.inputOptions.applying(changes)
+                let trial = try changed.importedModels(
+                    videos, prompts: locator.path(ofPrompts: prompts), images: images,
+                    categories: configuration.categories, by: configuration.match)
+                let table = trial.finished?.table ?? VideoTable([])
+                _ = try ClipMatching(references.videos, with: table, configuration)
+                return table.rows.map(\.sample)
+            }
+            throw TestSetError.question(tried)
+        }
 
         let checked = try check(
             found, selection, clips: selection.reads(.realClip) ? matching : nil, configuration)

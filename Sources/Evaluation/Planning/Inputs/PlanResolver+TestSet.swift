@@ -40,12 +40,24 @@ extension PlanResolver {
 
         let references = try GivenReferences(configuration.reference)
         let realVideos = Self.realVideos(of: testSet, in: files, namedBy: references)
+        let clips = realVideos.isEmpty ? references.videos : []
+        let matching: ClipMatching
+        do {
+            matching = try ClipMatching(clips, with: testSet.samples, configuration)
+        } catch TestSetError.question(let question) {
+            let tried = question.tried { changes in
+                var changed = registry
+                changed.inputOptions = registry.inputOptions.applying(changes)
+                let trial = try changed.testSet(id, files: files, annotations: configuration.annotations)
+                _ = try ClipMatching(clips, with: trial.samples, configuration)
+                return trial.samples
+            }
+            throw TestSetError.question(tried)
+        }
         var sources = RunSources(
             testSet: testSet, selection: selection,
             weights: configuration.metricWeights(on: testSet.definition),
-            finished: finished, references: references,
-            matching: try ClipMatching(
-                realVideos.isEmpty ? references.videos : [], with: testSet.samples, configuration),
+            finished: finished, references: references, matching: matching,
             files: testSet.files, notes: finished.summary.map(Note.routine),
             groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
