@@ -70,7 +70,10 @@ final class ReportContext {
             return "\(content.title): checkpoints of \(Phrase.list(trainings, atMost: 2, of: "training"))"
         }
         if variants.isAblation {
-            let subject = first.paperRow == nil ? Phrase.list(design.factors.components) : first.title
+            // Beside a sweep of checkpoints, the first variant need not be the one that was ablated.
+            let ablatedID = design.steps.first { $0.component != nil }?.baseline
+            let ablated = variants.first { $0.id == ablatedID } ?? first
+            let subject = ablated.paperRow == nil ? Phrase.list(design.factors.components) : ablated.title
             return "\(content.title): ablation of \(subject)"
         }
         let names = variants.map(\.title).joined(separator: ", ")

@@ -103,6 +103,15 @@ struct TrainingTests {
         }
     }
 
+    @Test func theTitleOfAJoinedPageNamesTheAblatedCheckpoint() throws {
+        for step in [500, 1000] { try save(step: step, of: "ft") }
+        try clips.run("sweep clips --model ft --weights demo \(quick) --out out")
+        try clips.run(
+            "ablate clips --model ft/checkpoints/checkpoint-1000 --weights demo \(quick) --out ablation")
+        try clips.run("report out ablation --out page.md")
+        #expect(try project.text("page.md").prefix { !$0.isNewline }.contains("checkpoint-1000"))
+    }
+
     @Test func aFolderOfTrainingsRunsThemAll() throws {
         for step in [500, 1000] {
             try save(step: step, of: "outputs/a")
