@@ -1,37 +1,41 @@
 internal import Foundation
 internal import GRDB
 
-/// Copies rows from a second database, which is attached as `other`, into this one.
+/// Copies rows from a second database, which is attached as `other`, into this one. Shards, backups and other results folders
+/// are merged in this way.
 ///
-/// Row ids differ between databases, so rows are matched by their contents, such as hashes. The temporary table `same` maps
-/// each id there to the id here. In this file, "there" and `theirs` mean the attached database, and "here" and `own` this one.
+/// Row ids differ between databases, so rows are matched by their contents, such as hashes. If a sample has the id 7 there
+/// and the id 3 here, the temporary table `same` gets the row `('sample', 7, 3)`, and a video that is copied later refers to
+/// sample 3. A table must therefore be copied or matched before the tables that refer to it.
+///
+/// In this file, "there" and `theirs` mean the attached database, and "here" and `own` this one.
 struct AttachedRows {
     let database: Database
 
     /// The tables whose rows have ids, each with the columns that identify a row. Other tables refer to such a row in a column
     /// that is named after the table.
-    private static let keys = [
+    private static let identifyingColumns = [
         "engine": ["code", "kernels"], "suite": ["hash"], "sample": ["hash"], "generator": ["hash"],
         "extractor": ["hash"], "video": ["sample", "generator", "seed", "encoding"], "run": [],
         "score": ["score_key"], "program": ["key"],
     ]
 
     /// The SQL that creates `same`, which maps a table (`kind`) and an id there (`number`) to the id here (`own`).
-    static let numbers = """
+    static let createIDMap = """
         CREATE TEMP TABLE same (
             kind TEXT NOT NULL, number INTEGER NOT NULL, own INTEGER NOT NULL, PRIMARY KEY (kind, number)
         ) WITHOUT ROWID
         """
 
     /// Returns the SELECT list and the FROM clause that read columns of a table there, with ids translated to those used here.
-    private func source(_ table: String, _ columns: [String]) -> (values: String, rows: String) {
-        let numbers = columns.filter { Self.keys[$0] != nil }
-        let joins = numbers.map { name in
+    private func translatedSelection(_ table: String, _ columns: [String]) -> (values: String, rows: String) {
+        let idColumns = columns.filter { Self.identifyingColumns[$0] != nil }
+        let joins = idColumns.map { name in
             // The engine of some rows is unknown, so its join is a LEFT JOIN.
             "\(name == "engine" ? "LEFT " : "")JOIN temp.same AS own_\(name) "
                 + "ON own_\(name).kind = '\(name)' AND own_\(name).number = theirs.\(name)"
         }
-        let values = columns.map { numbers.contains($0) ? "own_\($0).own" : "theirs.\($0)" }
+        let values = columns.map { idColumns.contains($0) ? "own_\($0).own" : "theirs.\($0)" }
         return (
             values.joined(separator: ", "), (["other.\(table) AS theirs"] + joins).joined(separator: " ")
         )
@@ -39,13 +43,13 @@ struct AttachedRows {
 
     /// Records in `same` which rows of a table both databases have.
     func match(_ table: String) throws {
-        let keys = Self.keys[table] ?? []
-        let (values, rows) = source(table, keys)
+        let keyColumns = Self.identifyingColumns[table] ?? []
+        let (values, rows) = translatedSelection(table, keyColumns)
         try database.execute(
             sql: """
                 INSERT OR IGNORE INTO temp.same SELECT '\(table)', theirs.id, own.id
                 FROM \(rows) JOIN main.\(table) AS own
-                    ON (\(keys.map { "own.\($0)" }.joined(separator: ", "))) = (\(values))
+                    ON (\(keyColumns.map { "own.\($0)" }.joined(separator: ", "))) = (\(values))
                 \(table == "video" ? "WHERE own.is_current AND theirs.is_current" : "")
                 """)
     }
@@ -64,7 +68,7 @@ struct AttachedRows {
             database, sql: "SELECT name FROM pragma_table_info(?, 'main')", arguments: [table])
         // Sessions are not copied, because timings from elsewhere belong to no session of this database.
         let columns = names.filter { !["id", "session"].contains($0) }
-        let (values, rows) = source(table, columns)
+        let (values, rows) = translatedSelection(table, columns)
         let replacement = key.map { key in
             let all = columns.map { "\($0) = excluded.\($0)" }.joined(separator: ", ")
             return "ON CONFLICT \(key) DO UPDATE SET \(all) WHERE \(isBetter)"
@@ -75,7 +79,7 @@ struct AttachedRows {
                 SELECT \(values) FROM \(rows) WHERE \(condition) \(names.contains("id") ? "ORDER BY theirs.id" : "")
                 \(replacement ?? "")
                 """, arguments: arguments)
-        if Self.keys[table]?.isEmpty == false { try match(table) }
+        if Self.identifyingColumns[table]?.isEmpty == false { try match(table) }
     }
 
     /// Copies the tables that videos and features refer to, and records which videos both databases have.
@@ -114,7 +118,7 @@ struct AttachedRows {
             "rows": try CanonicalJSON.text(videos.map(\.video)),
             "contents": try CanonicalJSON.text(videos.map(\.file.sha256)),
         ]
-        func taken(_ column: String) -> String {
+        func selectFromCopiedVideos(_ column: String) -> String {
             """
             SELECT \(column) FROM other.video WHERE is_current AND id IN (SELECT value FROM json_each(:rows))
                 AND sha256 IN (SELECT value FROM json_each(:contents))
@@ -122,18 +126,22 @@ struct AttachedRows {
         }
         try copy("engine")
         for table in ["sample", "generator"] {
-            try copy(table, where: "theirs.id IN (\(taken(table)))", arguments)
+            try copy(table, where: "theirs.id IN (\(selectFromCopiedVideos(table)))", arguments)
         }
         try copy(
-            "video", where: "theirs.id IN (\(taken("id")))", arguments,
+            "video", where: "theirs.id IN (\(selectFromCopiedVideos("id")))", arguments,
             replacing: "(sample, generator, seed, encoding) WHERE is_current",
             if: "video.status <> 'finished'")
-        try copy("timing", where: "theirs.video IN (\(taken("id")))", arguments)
+        try copy("timing", where: "theirs.video IN (\(selectFromCopiedVideos("id")))", arguments)
         try copy(
-            "score", where: "theirs.status <> 'failed' AND theirs.video IN (\(taken("id"))) AND \(condition)",
+            "score",
+            where:
+                "theirs.status <> 'failed' AND theirs.video IN (\(selectFromCopiedVideos("id"))) AND \(condition)",
             arguments + scoreArguments, replacing: "(score_key)", if: "score.status = 'failed'")
     }
 
+    /// Copies finished videos, with only the scores that were computed with `kernels` and whose metric, version and weights
+    /// (`MetricInfo.column`) are in `columns`.
     func copy(_ videos: [Store.GeneratedFile], withScores columns: Set<String>, madeBy kernels: String) throws
     {
         try match("program")
@@ -162,7 +170,8 @@ struct AttachedRows {
         try copy(
             "inspection", where: "theirs.sha256 IN (SELECT value FROM json_each(?))",
             [try CanonicalJSON.text(contents)])
-        // Real videos with features are not decoded again, which is when their traits are found.
+        // The traits of a file, such as a variable frame rate, are found while it is decoded. A reference video whose
+        // features were copied will not be decoded here, so its traits are copied too.
         try database.execute(
             sql: """
                 INSERT OR IGNORE INTO main.file_note (content_sha256, notes)
@@ -185,7 +194,7 @@ struct AttachedRows {
         )
     }
 
-    /// The runs of the other store that are not finished here still have work to do.
+    /// Marks each run that has come from the other database as interrupted, unless it is finished here.
     func markRunsAsPending() throws {
         try database.execute(
             sql: """
@@ -291,6 +300,7 @@ struct AttachedRows {
                 """)
     }
 
+    /// Whether this database has a video with the hash of each finished video of the other one.
     func hasEveryVideo() throws -> Bool {
         try Bool.fetchOne(
             database,
@@ -320,7 +330,8 @@ struct AttachedRows {
                 what: "the video of “\(video["name"] as String)”, seed \(video["seed"] as Int)",
                 found: [video["own"], video["others"]])
         }
-        // Two samples with equal files share a key. Machines may differ in its last digits, which is no conflict.
+        // Scores are compared only if they belong to the same video on both sides. Two samples with identical files also
+        // share a score key, but two machines may have computed it with different last digits, which is no conflict.
         let score = try Row.fetchOne(
             database,
             sql: """

@@ -2,11 +2,18 @@ internal import CProcess
 internal import Foundation
 internal import Synchronization
 
-/// Records which processes use a database, and which videos each has claimed, in the file `DATABASE-claims`.
+/// Coordinates the processes that write to one database, through the file `DATABASE-claims` in the same folder.
 ///
-/// Each process locks one 4 KiB record of the file, and writes its state there. It claims a video by locking the byte at
-/// `firstVideo` plus the video's id, far beyond the end of the file. The kernel drops these locks when the process ends, even
-/// in a crash, so no claim has to be renewed or to expire. The last process removes the file.
+/// A *claim* reserves a video for one process, so that no other generates or scores it at the same time. The file has three
+/// uses:
+///
+/// - Each process locks one 4 KiB *record* of the file, and writes there who it is and which files it is decoding. A record
+///   that lists such files but is not locked was left by a process that died, perhaps because of one of them.
+/// - A process claims a video by locking the byte at `firstVideo` plus the video's id, far beyond the end of the file.
+/// - A *participant* is a process that works on the database's last experiment. It locks a byte after `firstParticipant`.
+///
+/// The kernel drops all locks when a process ends, even in a crash, so no claim has to be renewed or to expire. The last
+/// process removes the file.
 final class ClaimFile: Sendable {
     private struct Record: Codable {
         var process = WorkingProcess.current
@@ -24,30 +31,30 @@ final class ClaimFile: Sendable {
         var index: Int64
         var record = Record()
         /// The handle by which the crash handler knows this record.
-        var note: Int32 = -1
+        var crashHandle: Int32 = -1
     }
 
     private let path: String
     /// Whether the records of processes that died while decoding stay in the file, for a store that is opened later.
-    private let keepsDeaths: Bool
+    private let keepsCrashRecords: Bool
     private let slot: Mutex<Slot>
 
     private static let recordSize: Int64 = 4096
     /// A record begins with the number of the signal that its process crashed with, in two digits.
-    private static let empty = "00"
+    private static let noSignal = "00"
     private static let firstVideo: Int64 = 1 << 40
     /// From here on, each process that works on the last experiment locks the byte of its record's index.
     private static let firstParticipant: Int64 = 1 << 59
     /// A byte that is locked only briefly, to test whether the disk supports locks.
-    private static let trial: Int64 = 1 << 60
+    private static let lockTestByte: Int64 = 1 << 60
 
     /// Opens the file and locks a free record for this process.
     ///
     /// - Throws: `StoreError.usedElsewhere` where a living process of another machine has one, `.withoutLocks` for
     ///   disks without file locks, `.notWritable`.
-    init(store: String, keepsDeaths: Bool = false) throws {
+    init(store: String, keepsCrashRecords: Bool = false) throws {
         path = store + "-claims"
-        self.keepsDeaths = keepsDeaths
+        self.keepsCrashRecords = keepsCrashRecords
         while true {
             let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
             guard descriptor >= 0 else {
@@ -55,7 +62,7 @@ final class ClaimFile: Sendable {
             }
             do {
                 if let index = try Self.takeSlot(
-                    descriptor, path: path, store: store, keepsDeaths: keepsDeaths)
+                    descriptor, path: path, store: store, keepsCrashRecords: keepsCrashRecords)
                 {
                     slot = Mutex(Slot(descriptor: descriptor, index: index))
                     break
@@ -73,25 +80,28 @@ final class ClaimFile: Sendable {
     deinit { leave() }
 
     /// Locks the first free record and returns its index. Returns nil if the file was removed meanwhile.
-    private static func takeSlot(_ descriptor: Int32, path: String, store: String, keepsDeaths: Bool) throws
+    private static func takeSlot(_ descriptor: Int32, path: String, store: String, keepsCrashRecords: Bool)
+        throws
         -> Int64?
     {
-        let trouble = cprocess_check_locks(descriptor, trial)
-        guard trouble == 0 else { throw withoutLocks(store, trouble) }
+        let lockError = cprocess_check_locks(descriptor, lockTestByte)
+        guard lockError == 0 else { throw withoutLocks(store, lockError) }
         var index: Int64 = 0
         while true {
             let status = cprocess_lock(descriptor, index * recordSize, recordSize)
             guard status == 0 || status == EAGAIN else { throw withoutLocks(store, status) }
             if status == 0 {
-                guard keepsDeaths, wasDecoding(descriptor, index) else { break }
+                // A record with the evidence of a crash must not be overwritten while it is to be kept.
+                guard keepsCrashRecords, wasDecoding(descriptor, index) else { break }
                 cprocess_unlock(descriptor, index * recordSize, recordSize)
             }
             index += 1
         }
-        var (opened, named) = (stat(), stat())
-        guard fstat(descriptor, &opened) == 0, stat(path, &named) == 0, opened.st_ino == named.st_ino else {
-            return nil
-        }
+        // The last process to leave removes the file, and may have done so since this one opened it.
+        var openedFile = stat()
+        var fileAtPath = stat()
+        guard fstat(descriptor, &openedFile) == 0, stat(path, &fileAtPath) == 0 else { return nil }
+        guard openedFile.st_ino == fileAtPath.st_ino else { return nil }
         return index
     }
 
@@ -112,7 +122,7 @@ final class ClaimFile: Sendable {
     }
 
     private static func hasOtherParticipants(_ descriptor: Int32) -> Bool {
-        cprocess_is_locked(descriptor, firstParticipant, trial - firstParticipant) != 0
+        cprocess_is_locked(descriptor, firstParticipant, lockTestByte - firstParticipant) != 0
     }
 
     private static func withoutLocks(_ store: String, _ number: Int32) -> StoreError {
@@ -121,13 +131,13 @@ final class ClaimFile: Sendable {
 }
 
 extension ClaimFile {
-    /// Announces this process, and returns what others were reading when they died.
+    /// Writes this process's record, and returns the files that earlier processes were decoding when they died.
     ///
     /// - Throws: `StoreError.usedElsewhere`.
-    func join(store: String) throws -> [Death] {
+    func join(store: String) throws -> [AbortedDecoding] {
         try slot.withLock { slot in
-            var deaths: [Death] = []
-            for index in 0..<Self.count(slot) {
+            var abortedDecodings: [AbortedDecoding] = []
+            for index in 0..<Self.recordCount(slot) {
                 let isOwn = index == slot.index
                 let isFree =
                     isOwn
@@ -139,19 +149,22 @@ extension ClaimFile {
                     }
                     continue
                 }
+                // No living process has this record, so any files in it were being decoded when its process died.
                 let contents = record?.reading ?? []
-                deaths += contents.map {
-                    Death(
+                abortedDecodings += contents.map {
+                    AbortedDecoding(
                         content: $0, signal: contents.count == 1 ? signal : nil, code: record?.code ?? "")
                 }
-                if !keepsDeaths || contents.isEmpty { Self.write(Self.empty, slot.descriptor, index) }
+                if !keepsCrashRecords || contents.isEmpty {
+                    Self.write(Self.noSignal, slot.descriptor, index)
+                }
                 if !isOwn {
                     cprocess_unlock(slot.descriptor, index * Self.recordSize, Self.recordSize)
                 }
             }
             Self.write(slot)
-            slot.note = cprocess_note_crashes(slot.descriptor, slot.index * Self.recordSize)
-            return deaths
+            slot.crashHandle = cprocess_note_crashes(slot.descriptor, slot.index * Self.recordSize)
+            return abortedDecodings
         }
     }
 
@@ -163,6 +176,7 @@ extension ClaimFile {
     /// Whether another process works on the last experiment.
     var hasOtherParticipants: Bool { slot.withLock { Self.hasOtherParticipants($0.descriptor) } }
 
+    /// Reserves a video for this process. Returns false if another process has claimed it.
     func claim(_ video: Int64) -> Bool {
         slot.withLock { slot in
             guard cprocess_lock(slot.descriptor, Self.firstVideo + video, 1) == 0 else { return false }
@@ -202,7 +216,7 @@ extension ClaimFile {
     /// Returns the other process that has claimed a video, or nil if there is none.
     func holder(of video: Int64) -> WorkingProcess? {
         slot.withLock { slot in
-            for index in 0..<Self.count(slot) where index != slot.index {
+            for index in 0..<Self.recordCount(slot) where index != slot.index {
                 let record = Self.read(slot.descriptor, index).record
                 if let record, record.videos.contains(video) { return record.process }
             }
@@ -210,16 +224,19 @@ extension ClaimFile {
         }
     }
 
+    /// Gives up this process's record and all its claims. The last process to leave removes the file.
     func leave() {
         slot.withLock { slot in
             guard slot.descriptor >= 0 else { return }
-            cprocess_forget_crashes(slot.note)
-            Self.write(Self.empty, slot.descriptor, slot.index)
+            cprocess_forget_crashes(slot.crashHandle)
+            Self.write(Self.noSignal, slot.descriptor, slot.index)
             // Locking the whole file succeeds only if no other process holds a record.
             if cprocess_lock(slot.descriptor, 0, 0) == 0 {
                 removeSuperJournals()
-                let hasDeaths = (0..<Self.count(slot)).contains { Self.wasDecoding(slot.descriptor, $0) }
-                if !(keepsDeaths && hasDeaths) { unlink(path) }
+                let hasCrashRecords = (0..<Self.recordCount(slot)).contains {
+                    Self.wasDecoding(slot.descriptor, $0)
+                }
+                if !(keepsCrashRecords && hasCrashRecords) { unlink(path) }
             }
             close(slot.descriptor)
             slot.descriptor = -1
@@ -237,7 +254,7 @@ extension ClaimFile {
         }
     }
 
-    private static func count(_ slot: Slot) -> Int64 {
+    private static func recordCount(_ slot: Slot) -> Int64 {
         var status = stat()
         guard fstat(slot.descriptor, &status) == 0 else { return 0 }
         return max(slot.index + 1, (Int64(status.st_size) + recordSize - 1) / recordSize)
@@ -262,66 +279,24 @@ extension ClaimFile {
         if record.videos.count > 100 { record.videos = Set(record.videos.sorted().prefix(100)) }
         if record.reading.count > 32 { record.reading = Set(record.reading.sorted().prefix(32)) }
         let json = (try? JSONEncoder().encode(record)).map { String(decoding: $0, as: UTF8.self) } ?? ""
-        write(empty + json + "\n", slot.descriptor, slot.index)
+        write(noSignal + json + "\n", slot.descriptor, slot.index)
     }
 
     /// Writes a record. Errors are ignored, because the locks do not depend on its text.
     private static func write(_ text: String, _ descriptor: Int32, _ index: Int64) {
         let bytes = Array(text.utf8.prefix(Int(recordSize)))
-        let line = text == empty ? bytes + [UInt8(ascii: "\n")] : bytes
+        let line = text == noSignal ? bytes + [UInt8(ascii: "\n")] : bytes
         _ = pwrite(descriptor, line, line.count, off_t(index * recordSize))
     }
 }
 
-/// The record of a process that died while it decoded a file.
-struct Death {
+/// A file that a process was decoding when it died.
+struct AbortedDecoding {
+    /// The SHA-256 of the file.
     var content: String
     /// The signal of the crash. It is nil if the process was killed from outside or the power was cut, and if it was decoding
     /// several files, of which any may be the cause.
     var signal: Int32?
+    /// The version of i2vbench that was running.
     var code: String
-}
-
-/// A process that is using a store.
-package struct WorkingProcess: Sendable, Hashable, Codable {
-    /// Name of its machine or container.
-    package var host: String
-    /// The kernel's boot id, which distinguishes machines with the same name.
-    package var boot: String
-    /// Its process namespace, because containers number processes separately.
-    package var space: String
-    /// Process id.
-    package var number: Int32
-
-    private enum CodingKeys: String, CodingKey { case host, boot, space, number }
-
-    static var current: WorkingProcess {
-        let boot = try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
-        let space = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/ns/pid")
-        var name = [CChar](repeating: 0, count: 256)
-        gethostname(&name, name.count - 1)
-        return WorkingProcess(
-            host: String(decoding: name.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self),
-            boot: boot?.trimmingCharacters(in: .whitespacesAndNewlines) ?? "", space: space ?? "",
-            number: getpid())
-    }
-
-    func isOnMachine(of other: WorkingProcess) -> Bool { (host, boot) == (other.host, other.boot) }
-}
-
-extension WorkingProcess: CustomStringConvertible {
-    /// A description such as `process 16168 on this machine, which is stopped`.
-    package var description: String {
-        let thisProcess = WorkingProcess.current
-        if !isOnMachine(of: thisProcess) { return "process \(number) on the machine “\(host)”" }
-        if space != thisProcess.space { return "process \(number) in another container on this machine" }
-        return "process \(number) on this machine" + (isStopped ? ", which is stopped" : "")
-    }
-
-    private var isStopped: Bool {
-        let status = (try? String(contentsOfFile: "/proc/\(number)/stat", encoding: .utf8)) ?? ""
-        // The name before the state may hold anything.
-        let state = status.lastIndex(of: ")").map { status[$0...].dropFirst(2).prefix(1) }
-        return state == "T" || state == "t"
-    }
 }

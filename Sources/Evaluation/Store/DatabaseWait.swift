@@ -2,10 +2,13 @@ internal import Foundation
 internal import GRDB
 internal import Synchronization
 
-/// While this lives, the connections to one database wait for other programs without a time limit.
+/// Makes the connections to one database wait for other programs' locks without a time limit, for as long as this object
+/// lives.
 ///
-/// SQLite commits only when no reader is active, so an open cursor in a notebook would otherwise end a sweep of days. A command opens
-/// its database in many places and on many threads, so they find this by the database's path.
+/// SQLite commits only when no reader is active. A query that the user has left open in a notebook would therefore make a
+/// write time out, and end a sweep that has run for days. A command prevents that by creating a `DatabaseWait`. It opens its
+/// database in many places and on many threads, so the object registers a `Rule` in a global list, where every connection
+/// looks it up by the database's path.
 package final class DatabaseWait {
     fileprivate final class Rule: Sendable {
         let path: @Sendable () -> String
@@ -24,8 +27,9 @@ package final class DatabaseWait {
     }
 
     private static let rules = Mutex<[Rule]>([])
-    /// The command's own processes lock the database for shorter times. It waits for those even after an interruption.
-    private static let usualSeconds = 3.0
+    /// A wait of up to this many seconds is normal, because the command's own processes also lock the database briefly. It is
+    /// not announced, and an interruption does not end it.
+    private static let normalWaitSeconds = 3.0
 
     private let rule: Rule
 
@@ -51,13 +55,16 @@ package final class DatabaseWait {
     ///   - seconds: how long it has waited for this lock.
     ///   - limit: applies unless a command works on this database.
     static func continuesInHandler(at path: String, after seconds: Double, limit: Double) -> Bool {
-        guard let deadline = attemptDeadline else { return continues(at: path, after: seconds, limit: limit) }
+        guard let deadline = attemptDeadline else {
+            return keepsWaiting(at: path, after: seconds, limit: limit)
+        }
         return ContinuousClock.now < deadline
     }
 
     /// The time at which the present attempt to write stops waiting, or nil while reading.
     @TaskLocal private static var attemptDeadline: ContinuousClock.Instant?
-    /// This is long enough for the queries of other commands, and far less than readers wait.
+    /// How long one attempt to write waits inside SQLite. The queries of other commands end within this time, and readers
+    /// that the attempt blocks wait far longer before they give up.
     private static let attemptSeconds = 1.0
 
     /// Runs `write`, and runs it again if another program has kept it from committing.
@@ -73,16 +80,16 @@ package final class DatabaseWait {
                     .now + .seconds(min(attemptSeconds, limit)), operation: write)
             } catch let busy as DatabaseError where busy.resultCode == .SQLITE_BUSY {
                 repeat {
-                    guard continues(at: path, after: (.now - start) / .seconds(1), limit: limit) else {
+                    guard keepsWaiting(at: path, after: (.now - start) / .seconds(1), limit: limit) else {
                         throw busy
                     }
                     Thread.sleep(forTimeInterval: 0.2)
-                } while try !isFree(database)
+                } while try !canLockExclusively(database)
             }
         }
     }
 
-    private static func isFree(_ database: DatabaseQueue) throws -> Bool {
+    private static func canLockExclusively(_ database: DatabaseQueue) throws -> Bool {
         do {
             try $attemptDeadline.withValue(.now) {
                 try database.unsafeReentrantWrite { try $0.inTransaction(.exclusive) { .rollback } }
@@ -93,12 +100,19 @@ package final class DatabaseWait {
         }
     }
 
-    private static func continues(at path: String, after seconds: Double, limit: Double) -> Bool {
-        guard seconds >= min(usualSeconds, limit) else { return true }
+    /// Whether to keep waiting for a lock after `seconds`. Without a rule for the database, the wait ends at `limit`. With
+    /// one, a long wait is announced once, and goes on until the user interrupts it.
+    private static func keepsWaiting(at path: String, after seconds: Double, limit: Double) -> Bool {
+        guard seconds >= min(normalWaitSeconds, limit) else { return true }
         let database = URL(fileURLWithPath: path).standardizedFileURL.path
-        let all = rules.withLock { $0 }
-        let rule = all.last { URL(fileURLWithPath: $0.path()).standardizedFileURL.path == database }
-        guard let rule, seconds >= usualSeconds else { return seconds < limit }
+        let registeredRules = rules.withLock { $0 }
+        let rule = registeredRules.last {
+            URL(fileURLWithPath: $0.path()).standardizedFileURL.path == database
+        }
+        let isWithinLimit = seconds < limit
+        let isLongWait = seconds >= normalWaitSeconds
+        guard let rule, isLongWait else { return isWithinLimit }
+
         if rule.isInterrupted() { return false }
         if !rule.hasAnnounced.exchange(true, ordering: .relaxed) { rule.announce() }
         return true

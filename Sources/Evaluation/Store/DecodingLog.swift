@@ -12,16 +12,18 @@ package struct DecodingLog: DecodingJournal {
 
     /// Opens the log without creating the database. Until that exists, earlier crashes stay in the claim file.
     package init(storePath: String) throws {
-        let claims = try ClaimFile(store: storePath, keepsDeaths: true)
+        let claims = try ClaimFile(store: storePath, keepsCrashRecords: true)
         self.claims = claims
-        let deaths = try claims.join(store: storePath)
+        let abortedDecodings = try claims.join(store: storePath)
         guard FileManager.default.fileExists(atPath: storePath) else {
-            let found = deaths.map { ($0.content, DecoderCrash(signal: $0.signal, code: $0.code)) }
-            crashes = Dictionary(found) { _, later in later }
+            let crashesByFile = abortedDecodings.map {
+                ($0.content, DecoderCrash(signal: $0.signal, code: $0.code))
+            }
+            crashes = Dictionary(crashesByFile) { _, later in later }
             return
         }
 
-        // Opening the store records the deaths.
+        // Opening the store for writing moves the crashes from the claim file into the table `crash`.
         let store = try Store(path: storePath)
         defer { try? store.close() }
         crashes = try store.crashes()

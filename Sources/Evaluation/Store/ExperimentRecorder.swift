@@ -3,12 +3,19 @@ internal import GRDB
 internal import Hashing
 internal import Synchronization
 
-/// Records the experiment of a run, in the transaction that registers the run.
+/// Records which experiment a run belongs to, in the transaction that registers the run.
 ///
-/// A request continues the last experiment if it has the same results folder, and the same test sets with the same plans and
-/// `AnalysisSettings`. Earlier experiments and their runs are never written to.
+/// An *experiment* is all that one command was asked to evaluate: one or more test sets. A *run* holds the results of one of
+/// these test sets. An *entry* links a test set of the experiment to its run. Recording has three steps:
 ///
-/// No experiment starts while another process works on the last one. So the last experiment is a command's own until it closes the store.
+/// 1. Make an entry for each test set, with the best run that the database already has for it.
+/// 2. Compare the entries with those of the last experiment. If the results folder, the plans and the `AnalysisSettings` are
+///    the same, the last experiment is continued. Otherwise a new one starts.
+/// 3. Save the entries. A run that belongs to an earlier experiment is copied first, so that earlier experiments never
+///    change.
+///
+/// No experiment starts while another process works on the last one. A command can therefore rely on its experiment being the
+/// last until it closes the database.
 struct ExperimentRecorder {
     /// A row of `recorded_suite`.
     private struct Entry: Equatable {
@@ -63,6 +70,7 @@ struct ExperimentRecorder {
         }
     }
 
+    /// Returns the value of an SQL expression for one row of the table `run`.
     private func text(_ expression: String, of run: Int64) throws -> String? {
         try String.fetchOne(database, sql: "SELECT \(expression) FROM run WHERE id = ?", arguments: [run])
     }
@@ -73,12 +81,13 @@ struct ExperimentRecorder {
         let name = try text(Schema.testSetOfRun, of: run)
         if try hasRecorded(experiment, testSet: name, run: run, plan: plan, coverage) { return run }
 
-        let last = try lastEntries()
+        let previousEntries = try lastEntries()
         var entries = try experiment.testSets.map(entry)
-        if try isLast(experiment) {
-            // Another command may since have run a test set that this one has not resolved.
+        if try isRecordedAsLast(experiment) {
+            // This command has no plan for the test sets that it has not selected. They keep their stored entries, which
+            // another command may have updated in the meantime.
             for index in entries.indices where experiment.testSets[index].versions.isEmpty {
-                entries[index] = last[index]
+                entries[index] = previousEntries[index]
             }
         }
         for index in entries.indices where entries[index].name == name {
@@ -91,21 +100,21 @@ struct ExperimentRecorder {
         let lastFolder = try String.fetchOne(
             database, sql: "SELECT folder FROM recorded_experiment WHERE id = \(Schema.lastExperiment)")
         let continuesLast =
-            try lastFolder == experiment.folder && last.count == entries.count
-            && zip(last, entries).allSatisfy(continues)
+            try lastFolder == experiment.folder && previousEntries.count == entries.count
+            && zip(previousEntries, entries).allSatisfy(continues)
         if !continuesLast, store.claims?.hasOtherParticipants == true {
             throw StoreError.otherExperiment(path: store.path)
         }
-        try describe(experiment, isNew: !continuesLast)
+        try saveExperiment(experiment, isNew: !continuesLast)
 
         let ownedRun = try database.takeRun(run, plan: plan)
-        for (position, found) in entries.enumerated() {
-            var entry = found
+        for (position, candidate) in entries.enumerated() {
+            var entry = candidate
             entry.newPlan = nil
-            if let source = found.run, found.coverage != .outdated {
-                entry.run = try source == run ? ownedRun : database.takeRun(source, plan: found.newPlan)
+            if let source = candidate.run, candidate.coverage != .outdated {
+                entry.run = try source == run ? ownedRun : database.takeRun(source, plan: candidate.newPlan)
             }
-            if !continuesLast || entry != last[position] { try save(entry, at: position) }
+            if !continuesLast || entry != previousEntries[position] { try save(entry, at: position) }
         }
         let number = try database.number("SELECT \(Schema.lastExperiment)", [])
         store.recordedRequest.withLock { $0 = (experiment, number) }
@@ -113,18 +122,20 @@ struct ExperimentRecorder {
     }
 
     /// Whether an earlier test set of the command has recorded this request as the last experiment.
-    private func isLast(_ experiment: ExperimentRequest) throws -> Bool {
+    private func isRecordedAsLast(_ experiment: ExperimentRequest) throws -> Bool {
         guard let recorded = store.recordedRequest.withLock({ $0 }), recorded.request == experiment else {
             return false
         }
         return try recorded.experiment == database.number("SELECT \(Schema.lastExperiment)", [])
     }
 
-    /// Whether an earlier test set of the command has recorded this one as it is. Reading all test sets for each would take quadratic time.
+    /// Whether the test set's row already has this run, plan and coverage, so that nothing has to be written. A sweep calls
+    /// `record` once for each test set. Without this shortcut, every call would read all test sets, which takes quadratic
+    /// time.
     private func hasRecorded(
         _ experiment: ExperimentRequest, testSet name: String?, run: Int64, plan: String, _ coverage: Coverage
     ) throws -> Bool {
-        guard try isLast(experiment),
+        guard try isRecordedAsLast(experiment),
             let position = experiment.testSets.firstIndex(where: { $0.name == name })
         else { return false }
 
@@ -144,12 +155,13 @@ struct ExperimentRecorder {
         guard Self.haveSamePlan(old, new) else { return false }
         if let before = old.analysis, let after = new.analysis, !after.agrees(with: before) { return false }
 
-        // An experiment keeps its numbers when its videos are generated again with other bytes. One that this command has just
-        // started has shown none yet.
+        // The complete run of the old entry may have been replaced because its videos were generated again with other bytes.
+        // The experiment must keep the results that it has reported, so a new one starts. That is unnecessary if this very
+        // command has started the experiment, which then has reported nothing yet.
         guard let run = old.run, run != new.run, old.coverage == .all else { return true }
-        let last = try database.number("SELECT \(Schema.lastExperiment)", [])
-        let isOwn = store.startedExperiment.withLock { $0 == last }
-        return try isOwn || !store.isSuperseded(run: run)
+        let lastID = try database.number("SELECT \(Schema.lastExperiment)", [])
+        let wasStartedByThisCommand = store.startedExperiment.withLock { $0 == lastID }
+        return try wasStartedByThisCommand || !store.isSuperseded(run: run)
     }
 
     private static func haveSamePlan(_ old: Entry, _ new: Entry) -> Bool {
@@ -188,15 +200,15 @@ struct ExperimentRecorder {
             generators: try CanonicalJSON.text(version?.generators ?? []),
             run: run, coverage: coverage, analysis: try version.map { try AnalysisSettings(plan: $0.plan) })
         entry.paperTable = testSet.paperTable
-        guard let run, let known = try text("plan", of: run) else { return entry }
+        guard let run, let storedPlan = try text("plan", of: run) else { return entry }
 
         // New settings also apply to a test set that the command does not work on. Its metrics remain those that the run has.
         if coverage == .all, let version,
-            try entry.analysis?.agrees(with: AnalysisSettings(plan: known)) == false
+            try entry.analysis?.agrees(with: AnalysisSettings(plan: storedPlan)) == false
         {
             entry.newPlan = try String.fetchOne(
                 database, sql: "SELECT json_set(?, '$.metrics', json_extract(?, '$.metrics'))",
-                arguments: [version.plan, known])
+                arguments: [version.plan, storedPlan])
         }
         return entry
     }
@@ -239,7 +251,7 @@ struct ExperimentRecorder {
         }
     }
 
-    private func describe(_ experiment: ExperimentRequest, isNew: Bool) throws {
+    private func saveExperiment(_ experiment: ExperimentRequest, isNew: Bool) throws {
         if isNew {
             let date = store.clock()
             try database.insert(

@@ -28,9 +28,15 @@ package struct RunRequest: Sendable, Hashable {
         variants: [Variant], encoding: String, arithmetic: String, metrics: [MetricInfo], codeVersion: String,
         machine: String
     ) {
-        (self.planHash, self.plan, self.testSet) = (planHash, plan, testSet)
-        (self.samples, self.variants, self.encoding) = (samples, variants, encoding)
-        (self.arithmetic, self.metrics, self.codeVersion) = (arithmetic, metrics, codeVersion)
+        self.planHash = planHash
+        self.plan = plan
+        self.testSet = testSet
+        self.samples = samples
+        self.variants = variants
+        self.encoding = encoding
+        self.arithmetic = arithmetic
+        self.metrics = metrics
+        self.codeVersion = codeVersion
         self.machine = machine
     }
 }
@@ -81,9 +87,14 @@ package struct TestSetRecord: Sendable, Hashable, Codable {
         name: String, version: String, hash: String, title: String, frames: Int, width: Int, height: Int,
         framesPerSecond: Double
     ) {
-        (self.name, self.version, self.hash) = (name, version, hash)
-        (self.title, self.frames, self.width) = (title, frames, width)
-        (self.height, self.framesPerSecond) = (height, framesPerSecond)
+        self.name = name
+        self.version = version
+        self.hash = hash
+        self.title = title
+        self.frames = frames
+        self.width = width
+        self.height = height
+        self.framesPerSecond = framesPerSecond
     }
 }
 
@@ -148,9 +159,13 @@ package struct ScoreRecord: Sendable, Hashable, Codable {
         reason: String? = nil, value: Double? = nil, parts: [String: [Double]] = [:],
         engine: EngineRecord? = nil
     ) {
-        (self.metric, self.version, self.weights) = (metric, version, weights)
+        self.metric = metric
+        self.version = version
+        self.weights = weights
         (self.provenance, self.status, cause) = (provenance, status, reason.map(Reason.other))
-        (self.value, self.parts, self.engine) = (value, parts, engine)
+        self.value = value
+        self.parts = parts
+        self.engine = engine
     }
 
     /// Creates a score for a metric of the run's plan.
@@ -200,9 +215,15 @@ package struct SetScore: Sendable, Hashable, Codable {
         standardError: Double? = nil, biasCorrected: Double? = nil, details: String,
         engine: EngineRecord? = nil
     ) {
-        (self.variantIndex, self.metric, self.value, self.details) = (variantIndex, metric, value, details)
-        (self.count, self.referenceCount, self.engine) = (count, referenceCount, engine)
-        (self.standardError, self.biasCorrected) = (standardError, biasCorrected)
+        self.variantIndex = variantIndex
+        self.metric = metric
+        self.value = value
+        self.details = details
+        self.count = count
+        self.referenceCount = referenceCount
+        self.engine = engine
+        self.standardError = standardError
+        self.biasCorrected = biasCorrected
     }
 }
 
@@ -222,8 +243,9 @@ package struct SetFailure: Sendable, Hashable {
     }
 
     package init(variantIndex: Int, metric: String, isOmission: Bool, cause: Reason) {
-        (self.variantIndex, self.metric, self.isOmission, self.cause) = (
-            variantIndex, metric, isOmission, cause
-        )
+        self.variantIndex = variantIndex
+        self.metric = metric
+        self.isOmission = isOmission
+        self.cause = cause
     }
 }

@@ -12,7 +12,9 @@ package struct StudyAnswer: Sendable, Codable, Hashable {
     private enum CodingKeys: String, CodingKey { case task, choices, seconds }
 
     package init(task: Int, choices: [String: [Int]], seconds: Double) {
-        (self.task, self.choices, self.seconds) = (task, choices, seconds)
+        self.task = task
+        self.choices = choices
+        self.seconds = seconds
     }
 }
 

@@ -1,8 +1,11 @@
 internal import Foundation
 internal import GRDB
 
-/// The carried columns of a run from before the format `11-keys`, which stored none. Its report has shown each metric of an
-/// earlier run that had scored more than half of the same files, with the same inputs.
+/// Reconstructs the carried columns of a run from before the format `11-keys`, which did not store them.
+///
+/// A *carried column* is a metric that a run's report showed although an earlier run had computed it. If run 1 computed
+/// `psnr` and run 2 computed `ssim` for the same videos, the report of run 2 had both columns. A metric was carried if the
+/// earlier run, the *source*, had scored more than half of the same files with the same inputs (prompt, image and so on).
 struct ImpliedColumns {
     private struct StoredPlan: Decodable {
         struct Reference: Decodable {
@@ -24,7 +27,8 @@ struct ImpliedColumns {
         var sample: String
         var sha256: String
         var inputs = VideoInputs()
-        /// A prompt that is only the file's name gives way to a real one.
+        /// Whether the video's path contains its prompt. Such a prompt may have been guessed from the file name, so it need
+        /// not equal the prompt of the source.
         var isNamedAfterPrompt = false
     }
 
@@ -56,8 +60,8 @@ struct ImpliedColumns {
         var columns: [CarriedColumn] = []
         for source in try earlier.compactMap(read) {
             let known = Set(columns.map(\.details.metric.id))
-            let further = source.plan.metrics.filter { $0.unavailable == nil && !known.contains($0.id) }
-            columns = try further.compactMap { try column($0, of: source, for: ownRun) } + columns
+            let newMetrics = source.plan.metrics.filter { $0.unavailable == nil && !known.contains($0.id) }
+            columns = try newMetrics.compactMap { try column($0, of: source, for: ownRun) } + columns
         }
         return columns
     }
@@ -106,27 +110,34 @@ struct ImpliedColumns {
             arguments: [source.id, metric.id])
         let theirScores: [Int64: Int64] = Dictionary(
             uniqueKeysWithValues: links.map { ($0["video"], $0["score"]) })
-        let scored = Dictionary(grouping: source.videos.filter { theirScores[$0.id] != nil }, by: \.sha256)
+        let scoredVideosByHash = Dictionary(
+            grouping: source.videos.filter { theirScores[$0.id] != nil }, by: \.sha256)
 
         var details = CarriedColumn.Details(metric: metric, sources: [.init(run: source.id)])
         details.metric.carriedFrom = "run \(source.id)"
         var scores: [Int64: Int64] = [:]
         for video in run.videos {
-            var given = video.inputs
-            if video.isNamedAfterPrompt { given.prompt = nil }
-            let stated = inputs.filter(given.has)
-            let fitting = (scored[video.sha256] ?? []).filter { theirs in
-                theirs.inputs.restricted(to: stated) == given.restricted(to: stated)
+            var givenInputs = video.inputs
+            if video.isNamedAfterPrompt { givenInputs.prompt = nil }
+            let givenKinds = inputs.filter(givenInputs.has)
+            let matchingVideos = (scoredVideosByHash[video.sha256] ?? []).filter { theirs in
+                theirs.inputs.restricted(to: givenKinds) == givenInputs.restricted(to: givenKinds)
             }
-            guard let theirs = fitting.first(where: { $0.sample == video.sample }) ?? fitting.first else {
+            guard
+                let theirs = matchingVideos.first(where: { $0.sample == video.sample })
+                    ?? matchingVideos.first
+            else {
                 continue
             }
             scores[video.id] = theirScores[theirs.id]
-            let borrowed = theirs.inputs.restricted(to: inputs.filter { !stated.contains($0) })
-            if borrowed != VideoInputs() { details.inputs[video.sample] = borrowed }
+            let inputsFromSource = theirs.inputs.restricted(to: inputs.filter { !givenKinds.contains($0) })
+            if inputsFromSource != VideoInputs() { details.inputs[video.sample] = inputsFromSource }
         }
-        guard 2 * scores.count > min(run.videos.count, source.videos.count) else { return nil }
-        if metric.describesSets == true, try !takeSets(of: source, for: run, into: &details) { return nil }
+        let coversMostVideos = 2 * scores.count > min(run.videos.count, source.videos.count)
+        guard coversMostVideos else { return nil }
+        if metric.describesSets == true, try !copySetScores(of: source, for: run, into: &details) {
+            return nil
+        }
 
         var text = try CanonicalJSON.text(details)
         if readsReference {
@@ -140,8 +151,9 @@ struct ImpliedColumns {
         return try CarriedColumn(text, scores: scores)
     }
 
-    /// Returns false unless the source has a set with the same files for each variant.
-    private func takeSets(of source: Run, for run: Run, into details: inout CarriedColumn.Details) throws
+    /// Copies the source's values and failures of a distribution metric into `details`. Returns false if some variant of
+    /// `run` has no variant with exactly the same files in the source.
+    private func copySetScores(of source: Run, for run: Run, into details: inout CarriedColumn.Details) throws
         -> Bool
     {
         let metric = details.metric.id
@@ -149,10 +161,13 @@ struct ImpliedColumns {
         let failures = try Store.setFailures(run: source.id, in: database).filter { $0.metric == metric }
         let theirVariants = source.videos.uniqued(by: \.variant)
         for video in run.videos.uniqued(by: \.variant) {
-            let equal = theirVariants.filter {
+            let variantsWithSameFiles = theirVariants.filter {
                 source.contents(of: $0.variant) == run.contents(of: video.variant)
             }
-            guard let theirs = equal.first(where: { $0.label == video.label }) ?? equal.first else {
+            guard
+                let theirs = variantsWithSameFiles.first(where: { $0.label == video.label })
+                    ?? variantsWithSameFiles.first
+            else {
                 return false
             }
             for var set in sets where set.variantIndex == theirs.variant {

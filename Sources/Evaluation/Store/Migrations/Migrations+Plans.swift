@@ -51,13 +51,13 @@ extension Migrations {
 
     /// Whether the models of a run have made videos of several sizes or lengths.
     private static func hasUnlikeVideos(run: Int64, in database: Database) throws -> Bool {
-        let forms = try database.number(
+        let distinctSizes = try database.number(
             """
             SELECT count(*) FROM (
                 SELECT DISTINCT width, height, frames FROM run_video JOIN video ON video.id = run_video.video
                 WHERE run = ? AND status = 'finished')
             """, [run])
-        return (forms ?? 0) > 1
+        return (distinctSizes ?? 0) > 1
     }
 
 }
@@ -192,7 +192,8 @@ private struct EarlierPlan: Decodable {
         if omittedMetrics == nil, let note = defaultMetrics?.note {
             try changes.set("$.omittedMetrics", to: note)
         }
-        // Only the model was named, so any of its videos may be meant.
+        // Earlier plans recorded only which variants had videos with a wrong first frame, and not which videos. All selected
+        // samples of these variants are therefore marked.
         if misnamedSamples == nil, let wrongStarts {
             let samples = Dictionary(wrongStarts.map { ($0, selection) }) { first, _ in first }
             try changes.set("$.misnamedSamples", to: samples)
@@ -226,17 +227,19 @@ private struct EarlierPlan: Decodable {
         }
     }
 
-    /// Plans had a list of texts for each kind of note, and one of the facts behind them.
+    /// The plan's notes as one list. Earlier plans had three lists of texts (dataset warnings, design notes and frame notes),
+    /// and a separate list of the facts behind these texts.
     private var notes: [Note] {
         let facts = facts ?? factsInSentences
         let warnings = (datasetWarnings ?? []).map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
         var notes = [Note](texts: warnings, facts: facts).map { $0.at(.warning) }
         notes += [Note](texts: designNotes ?? [], facts: facts)
         notes += [Note](texts: frameNotes ?? [], facts: facts).map { $0.at(.detail) }
-        let named = notes.facts
-        return notes + facts.filter { !named.contains($0) }.map { Note.fact($0).at(.detail) }
+        let factsWithNotes = notes.facts
+        return notes + facts.filter { !factsWithNotes.contains($0) }.map { Note.fact($0).at(.detail) }
     }
 
+    /// Returns all non-empty scalar values of a YAML plan, except those under `paper` and under keys that end in `prompt`.
     private static func values(in node: Node) -> [String] {
         if let items = node.sequence { return items.flatMap(values) }
         guard let mapping = node.mapping else { return [node.string ?? ""].filter { !$0.isEmpty } }
@@ -248,7 +251,7 @@ private struct EarlierPlan: Decodable {
 
     /// Up to version 0.5.0, plans kept these facts only as sentences.
     private var factsInSentences: [ScoreFact] {
-        let ofPairs: KeyValuePairs<String, ScoreFact.Kind> = [
+        let kindsByPhrase: KeyValuePairs<String, ScoreFact.Kind> = [
             "paired metrics compare frames of the same time": .pairedByTime,
             "paired metrics compare frames by number": .pairedByIndex,
             "paired metrics assume equal rates": .pairedByIndex,
@@ -259,61 +262,9 @@ private struct EarlierPlan: Decodable {
             ScoreFact(.alteredDataset, note: $0.hasSuffix(".") ? String($0.dropLast()) : $0)
         }
         for note in frameNotes ?? [] {
-            guard let kind = ofPairs.first(where: { note.contains($0.key) })?.value else { continue }
+            guard let kind = kindsByPhrase.first(where: { note.contains($0.key) })?.value else { continue }
             facts.append(ScoreFact(kind, metrics: metrics.filter(\.comparesWithClips).map(\.id), note: note))
         }
         return facts
-    }
-}
-
-/// The per-frame values of the metrics that existed before plans recorded a `FrameLayout`.
-package enum EarlierFrameLayouts {
-    private struct Parts {
-        /// Shell patterns of the metrics' ids.
-        var metrics: [String]
-        var names: [String]
-        var axis: FrameAxis
-
-        init(_ metrics: [String], _ names: [String], _ axis: FrameAxis) {
-            self.metrics = metrics
-            self.names = names
-            self.axis = axis
-        }
-    }
-
-    private static let parts = [
-        Parts(["subject_consistency*", "background_consistency*"], ["cos_first", "cos_previous"], .pairs),
-        Parts(["i2v_*"], ["cos_image"], .frames),
-        Parts(["i2v_*"], ["cos_previous"], .pairs),
-        Parts(["clipsim", "isim_*", "appearance_style*"], ["similarity"], .frames),
-        Parts(["aesthetic_quality*", "imaging_quality*"], ["per_frame"], .frames),
-        Parts(["psnr*", "ssim*", "lpips@*"], ["per_frame"], .referencePairs),
-        Parts(["temporal_flickering*"], ["pair_mae"], .pairs),
-        Parts(["motion_smoothness*"], ["pair_mae"], .oddFrames),
-        Parts(["dynamic_degree"], ["top5", "mean_magnitude"], .leadingFlowPairs),
-        Parts(["dynamic_degree@flow"], ["top5", "mean_magnitude"], .flowPairs),
-        Parts(["object_consistency*", "multiple_objects*", "color*"], ["success"], .sampled),
-        Parts(["scene_consistency@corrected"], ["success"], .sampled),
-        Parts(["scene_consistency@vbench", "scene_consistency@long"], ["success"], .sampledThrice),
-        Parts(["spatial_relationship*"], ["per_frame"], .sampled),
-        Parts(["*@long*"], ["clips"], .clips),
-        Parts(["subject_consistency@long", "background_consistency@long"], ["within"], .clips),
-    ]
-
-    /// The other metrics of long videos cut clips of two seconds.
-    private static let withClipsOfTenSeconds = [
-        "aesthetic_quality@long", "imaging_quality@long", "human_action@long", "temporal_style@long",
-        "overall_consistency@long", "appearance_style@long-10s",
-    ]
-
-    /// Returns the layout of a metric's per-frame values, or nil for a metric without any and for a custom one.
-    package static func layout(of metric: String) -> FrameLayout? {
-        var axes: [String: FrameAxis] = [:]
-        for entry in parts where entry.metrics.contains(where: { fnmatch($0, metric, 0) == 0 }) {
-            for name in entry.names { axes[name] = entry.axis }
-        }
-        guard !axes.isEmpty, !metric.hasSuffix(MetricInfo.externalSuffix) else { return nil }
-        guard metric.contains("@long") else { return FrameLayout(axes) }
-        return FrameLayout(axes, clipSeconds: withClipsOfTenSeconds.contains(metric) ? 10 : 2)
     }
 }

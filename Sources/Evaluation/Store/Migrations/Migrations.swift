@@ -25,10 +25,14 @@ enum Migrations {
     /// The error that says that another process has migrated the database in the meantime.
     struct AppliedMeanwhile: Error {}
 
+    /// Creates the tables of an empty database, or upgrades an older one, in a single transaction.
+    ///
+    /// An upgrade drops the program's views, runs the SQL of the `steps` that the database lacks, makes the changes that need
+    /// Swift code, and creates the views again. GRDB sees all this as one migration, which has the name of the last step.
     static var migrator: DatabaseMigrator {
         var migrator = DatabaseMigrator()
-        let earlier = ["1-tables", "1-views", "2-sets", "3-costs", "4-shards"] + steps.map(\.0)
-        migrator.registerMigration(earlier[earlier.count - 1], merging: Set(earlier)) { database, _ in
+        let names = ["1-tables", "1-views", "2-sets", "3-costs", "4-shards"] + steps.map(\.0)
+        migrator.registerMigration(names[names.count - 1], merging: Set(names)) { database, _ in
             let version = try Int.fetchOne(database, sql: "PRAGMA user_version") ?? 0
             guard version < currentVersion else { throw AppliedMeanwhile() }
             // A table of the user's may have the name of a view.

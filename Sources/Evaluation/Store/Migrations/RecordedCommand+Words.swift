@@ -17,17 +17,17 @@ extension RecordedCommand {
         guard words.count > 1 else { return nil }
         self.init(words[1], [])
 
-        var rest = words.dropFirst(2)
-        while let word = rest.popFirst() {
+        var remainingWords = words.dropFirst(2)
+        while let word = remainingWords.popFirst() {
             if word == "--" {
-                operands += rest
+                operands += remainingWords
                 break
             } else if word.hasPrefix("-"), word != "-" {
                 let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
                 var option = Option(String(parts[0]), parts.dropFirst().map(String.init))
-                let count = valueCount(of: option, before: rest)
-                option.values += rest.prefix(count)
-                rest = rest.dropFirst(count)
+                let count = valueCount(of: option, before: remainingWords)
+                option.values += remainingWords.prefix(count)
+                remainingWords = remainingWords.dropFirst(count)
                 options.append(option)
             } else {
                 operands.append(word)
@@ -35,11 +35,15 @@ extension RecordedCommand {
         }
     }
 
-    private func valueCount(of option: Option, before rest: ArraySlice<String>) -> Int {
-        if option.flag == "--reference" { return rest.prefix { !$0.hasPrefix("-") }.count }
+    /// Returns how many of the following words are values of an option.
+    private func valueCount(of option: Option, before remainingWords: ArraySlice<String>) -> Int {
+        if option.flag == "--reference" { return remainingWords.prefix { !$0.hasPrefix("-") }.count }
+        let isShortOption = !option.flag.hasPrefix("--")
+        let isBaselineOfGrid = name == "grid" && option.flag == "--baseline"
+        let isFollowedByOption = remainingWords.first?.hasPrefix("--") == true
         let isFlag =
-            Self.flags.contains(option.flag) || !option.flag.hasPrefix("--")
-            || name == "grid" && option.flag == "--baseline" || rest.first?.hasPrefix("--") == true
-        return isFlag || !option.values.isEmpty ? 0 : 1
+            Self.flags.contains(option.flag) || isShortOption || isBaselineOfGrid || isFollowedByOption
+        let hasValueAfterEqualsSign = !option.values.isEmpty
+        return isFlag || hasValueAfterEqualsSign ? 0 : 1
     }
 }

@@ -1,7 +1,10 @@
 internal import Foundation
 internal import GRDB
 
-/// Identifies the inspection of a video: the file, crop and frame rate that its `VideoTimeline` is computed from.
+// Stores and reads what is known about single frames: the events in a video, how a run has read it, and per-frame values.
+
+/// Identifies an *inspection*: the search of a video for events, such as freezes and scene cuts, whose result is a
+/// `VideoTimeline`. The result depends on the file, the crop and the frame rate.
 package struct InspectionKey: Sendable, Hashable {
     package var sha256: String
     /// The value of the column `crop`: see `FrameSelection.storedCrop`.
@@ -25,9 +28,11 @@ package struct InspectionKey: Sendable, Hashable {
 }
 
 extension FrameSelection {
-    /// The column `crop`, by which the views join a run's videos with their events. It is empty for the whole frame. Events
-    /// depend on the input image as well, so its hash follows the crop if there is one. A reduction comes first, because the views
-    /// read the number of frames from it.
+    /// The text of the column `crop`, by which the views join a run's videos with their events. It has the form `REDUCTION of
+    /// CROP from image HASH`, without the parts that do not apply, and is empty if none does.
+    ///
+    /// The reduction to fewer frames comes first, because the views read the number of frames from the start of the text. The
+    /// hash of the input image is included because the events depend on that image.
     fileprivate func storedCrop(image: String?) -> String {
         let area = [reduction?.id, crop?.description].compactMap(\.self).joined(separator: " of ")
         return area + (image.map { " from image \($0)" } ?? "")
@@ -57,6 +62,8 @@ package struct FrameReading: Sendable, Hashable {
     fileprivate var seed: Int
     fileprivate var crop: String
     fileprivate var rate: Double?
+    /// A paired metric compares frames with those of a reference video. Its value number k belongs to the frame nearest to
+    /// (`pairStart` + k) × `pairSpacing`.
     fileprivate var pairStart: Double
     fileprivate var pairSpacing: Double
 
@@ -214,6 +221,7 @@ extension Store {
         let length: Int = row["length"]
         let isOfClips: Bool = row["is_of_clips"]
         var series = FrameSeries(part: row["part"], frames: [], values: [])
+        // Clips may overlap. A frame that the previous clip also has keeps the value from that clip.
         var previousEnd = 0
         for (clip, start) in numbers(inArray: clipStarts).map({ Int($0) }).enumerated() {
             for (index, frame) in frames.enumerated() where isOfClips || start + frame >= previousEnd {
@@ -226,6 +234,9 @@ extension Store {
     }
 
     /// The frames of one clip that have values, counted from its start.
+    ///
+    /// Usually they are evenly spaced. A row with `repeats` belongs to a metric that divides the clip into 16 equal stretches
+    /// and samples the middle frame of each: frames 1, 5, 9, … of 64. It has `repeats` values for each of these frames.
     private static func framesInClip(_ row: Row) -> [Int] {
         let count: Int = row["count"]
         guard let repeats: Int = row["repeats"] else {
@@ -235,7 +246,8 @@ extension Store {
         }
         let length: Int = row["length"]
         let stretches = min(16, length)
-        return (0..<min(stretches, (count + repeats - 1) / repeats)).map { (stretch: Int) -> Int in
+        let sampledFrameCount = (count + repeats - 1) / repeats
+        return (0..<min(stretches, sampledFrameCount)).map { (stretch: Int) -> Int in
             let start = stretch * length / stretches
             let end = (stretch + 1) * length / stretches
             return (start + end - 1) / 2

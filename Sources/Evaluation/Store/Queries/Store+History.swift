@@ -150,13 +150,13 @@ extension Store {
         try store.close()
     }
 
-    func record(_ deaths: [Death]) throws {
-        guard !deaths.isEmpty else { return }
+    func record(_ abortedDecodings: [AbortedDecoding]) throws {
+        guard !abortedDecodings.isEmpty else { return }
         try write { database in
-            for death in deaths {
+            for decoding in abortedDecodings {
                 try database.insert(
                     or: .replace, into: "crash",
-                    ["content_sha256": death.content, "signal": death.signal, "code": death.code])
+                    ["content_sha256": decoding.content, "signal": decoding.signal, "code": decoding.code])
             }
         }
     }

@@ -2,7 +2,10 @@ internal import Files
 internal import Foundation
 internal import GRDB
 
-/// Copies results between databases: from shards, backups and neighbouring results folders.
+/// Copies results between databases: from shards, backups and neighbours.
+///
+/// A *shard* is the database of one part of a plan, such as one task on a cluster. A *neighbour* is another results folder
+/// whose videos and features can be reused. `AttachedRows` has the SQL that copies the rows.
 extension Store {
     /// The results that one database copies from another. Rows are matched by their keys, and finished rows are not replaced.
     package enum Work {
@@ -115,29 +118,31 @@ extension Store {
     }
 
     /// The lock that is held while features are copied. Two databases that copied from each other at once would deadlock.
-    private static let taking = NSLock()
+    private static let featureCopyLock = NSLock()
 
     /// Copying keeps the other store's writer waiting, so this copies a few videos at a time.
     private func copyFeatures(of contents: Set<String>, madeBy kernels: String, from other: String) throws {
-        Self.taking.lock()
-        defer { Self.taking.unlock() }
+        Self.featureCopyLock.lock()
+        defer { Self.featureCopyLock.unlock() }
         let sorted = contents.sorted()
-        for start in stride(from: 0, to: sorted.count, by: Self.contentsAtOnce) {
-            let some = Set(sorted[start...].prefix(Self.contentsAtOnce))
-            try attached(other) { try $0.copyFeatures(of: some, madeBy: kernels) }
+        for start in stride(from: 0, to: sorted.count, by: Self.filesPerTransaction) {
+            let batch = Set(sorted[start...].prefix(Self.filesPerTransaction))
+            try attached(other) { try $0.copyFeatures(of: batch, madeBy: kernels) }
         }
     }
 
-    private static let contentsAtOnce = 512
+    private static let filesPerTransaction = 512
 
+    /// Attaches the database at `other`, and runs `body` in one transaction.
     private func attached(_ other: String, _ body: (AttachedRows) throws -> Void) throws {
         try outsideTransaction { database in
             try database.execute(sql: "ATTACH DATABASE ? AS other", arguments: [other])
             defer { try? database.execute(sql: "DETACH DATABASE other") }
             // An immediate transaction would lock the other store, too, which all tasks of a cluster may be reading.
             try database.inTransaction(.deferred) {
+                // This deletes nothing, but takes the write lock of this store alone.
                 try database.execute(sql: "DELETE FROM main.shard WHERE false")
-                try database.execute(sql: AttachedRows.numbers)
+                try database.execute(sql: AttachedRows.createIDMap)
                 defer { try? database.execute(sql: "DROP TABLE temp.same") }
                 try body(AttachedRows(database: database))
                 return .commit
@@ -219,6 +224,8 @@ package struct ShardRecord: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case position, count, finished }
 
     package init(position: Int, count: Int, finished: String? = nil) {
-        (self.position, self.count, self.finished) = (position, count, finished)
+        self.position = position
+        self.count = count
+        self.finished = finished
     }
 }

@@ -1,7 +1,11 @@
 internal import Foundation
 internal import GRDB
 
-// Finds scores by their keys, and links them to the runs that show them.
+// Finds scores by their keys, and links them to runs.
+//
+// The *key* of a score is a hash of all that it was computed from, so that runs with the same file and inputs share one row
+// of `score`. A *link* is a row of `run_score`. It makes a run *show* the score, that is, use it in its reports. Failures and
+// imported values have no such hash, and get a key that names their video row.
 extension Store {
     /// The start of the keys of scores that belong to one video row: failures, and values that were stored without a key.
     private static let rowPrefix = "video "
@@ -37,8 +41,8 @@ extension Store {
         try write { try Self.show(score, video: video, run: run, in: $0) }
     }
 
-    /// Stores a score and lists it in a run. Without a key it belongs to the video row, and every run that has this row and metric
-    /// shows it.
+    /// Stores a score and links it to `run`. If no run is given, or the score has no key and is not a failure (an imported
+    /// value, for example), it is linked to every run that has this video and metric.
     static func show(_ score: ScoreRecord, video: Int64, run: Int64?, in database: Database) throws {
         let id = try insert(score, video: video, in: database)
         if let run, score.key != nil || score.status == .failed {

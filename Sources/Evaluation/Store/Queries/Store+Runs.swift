@@ -4,10 +4,14 @@ internal import Synchronization
 
 /// Registers runs, and reads them back with their samples and videos.
 extension Store {
-    /// Records a plan, its experiment and all videos that it needs, in one transaction. The same plan of a test set goes on
-    /// from its last run, unless that had other weights or settings for its metrics, or its videos were replaced with other bytes.
+    /// Records a plan, its experiment and all videos that it needs, in one transaction.
     ///
-    /// Videos that another run has already generated are shared. A finished run keeps its videos, scores, state and times.
+    /// 1. Look for an earlier run of the same plan. It is not used if its metrics had other weights or settings, or if its
+    ///    videos were since generated again with other bytes. Without such a run, a new one is inserted.
+    /// 2. Record the experiment, which gets a copy of the run if the run belongs to an earlier experiment.
+    /// 3. Unless the run is finished, write its samples, metrics, variants and videos anew. Videos and scores that exist
+    ///    already are shared with other runs.
+    ///
     /// - Returns: the id of the experiment's own run.
     /// - Throws: `StoreError.otherExperiment` if another process works on a different experiment.
     package func register(_ request: RunRequest) throws -> Int64 {
@@ -76,6 +80,7 @@ extension Store {
         ]
     }
 
+    /// Makes a run the most recently requested one. Nothing is written if it is that already.
     static func markRequested(_ run: Int64, in database: Database) throws {
         try database.execute(
             sql: """
@@ -147,7 +152,7 @@ extension Store {
                 """,
             arguments: [
                 "run": run, "system": position, "generator": generator, "encoding": request.encoding,
-                // Videos that came finished and alone have no number.
+                // Imported videos may have no seeds, and are then stored with seed 0.
                 "seeds": try CanonicalJSON.text(variant.storedSeeds),
             ])
     }
@@ -159,7 +164,7 @@ extension Store {
 
     /// The run that a plan goes on from or has finished, in any experiment.
     private func run(of request: RunRequest, in database: Database) throws -> KnownRun? {
-        let lacking = request.metrics.filter { $0.unavailable != nil }.map(\.id)
+        let unavailableMetrics = request.metrics.filter { $0.unavailable != nil }.map(\.id)
         let candidates = try Row.fetchAll(
             database,
             sql: """
@@ -181,7 +186,7 @@ extension Store {
             arguments: [
                 "plan": request.planHash, "text": request.plan,
                 "columns": try CanonicalJSON.text(request.availableColumns),
-                "lacking": try CanonicalJSON.text(lacking),
+                "lacking": try CanonicalJSON.text(unavailableMetrics),
             ])
 
         for candidate in candidates {
@@ -224,14 +229,15 @@ extension Store {
 extension Store {
     /// All runs, oldest first.
     package func runs() throws -> [RunRecord] {
-        try settled(fetch(Self.runQuery + " ORDER BY run.id", Self.run))
+        try markingAbandoned(fetch(Self.runQuery + " ORDER BY run.id", Self.run))
     }
 
     /// Marks runs as interrupted if they are recorded as running but no process uses the database. A killed process cannot
     /// record that.
-    private func settled(_ runs: [RunRecord]) -> [RunRecord] {
-        guard runs.contains(where: { $0.state == .running }), claims == nil, !ClaimFile.isInUse(store: path)
-        else { return runs }
+    private func markingAbandoned(_ runs: [RunRecord]) -> [RunRecord] {
+        let hasRunningRun = runs.contains { $0.state == .running }
+        let isReadOnly = claims == nil
+        guard hasRunningRun, isReadOnly, !ClaimFile.isInUse(store: path) else { return runs }
         return runs.map { run in
             var run = run
             if run.state == .running { run.state = .interrupted }
@@ -243,7 +249,7 @@ extension Store {
     /// - Throws: `StoreError.noSuchRun` with the ids of the existing runs.
     package func run(_ id: Int64) throws -> RunRecord {
         let found = try fetch(Self.runQuery + " WHERE run.id = ?", arguments: [id], Self.run)
-        guard let found = settled(found).first else {
+        guard let found = markingAbandoned(found).first else {
             throw StoreError.noSuchRun(path: path, run: String(id), known: try runs().map(\.id))
         }
         return found

@@ -15,12 +15,18 @@ package struct ScoredVideo: Sendable {
         scores: [ScoreRecord] = [],
         timings: [Timing] = []
     ) {
-        (self.file, self.extractors, self.features) = (file, extractors, features)
-        (self.scores, self.timings) = (scores, timings)
+        self.file = file
+        self.extractors = extractors
+        self.features = features
+        self.scores = scores
+        self.timings = timings
     }
 }
 
 /// Stores and reads features, scores and the values of distribution metrics.
+///
+/// A *score* is one metric's value for one video, and its *parts* are the numbers behind it, such as per-frame values. A *set
+/// value* (`SetScore`) is the value of a distribution metric, such as FVD, for all videos of a variant.
 extension Store {
     /// The hashes of the videos that have a score in a metric.
     ///
@@ -84,7 +90,7 @@ extension Store {
         ) { row in
             let bytes: Data = row["elements"]
             let elements = [Float](unsafeUninitializedCapacity: bytes.count / 4) {
-                $1 = bytes.copyBytes(to: $0) / 4
+                buffer, count in count = bytes.copyBytes(to: buffer) / 4
             }
             return FeatureRecord(
                 address: address, elements: elements, rows: row["row_count"], columns: row["column_count"],
@@ -174,7 +180,8 @@ extension Store {
             let engines = try Row.fetchAll(database, sql: "SELECT * FROM engine").reduce(into: [:]) {
                 $0[$1["id"] as Int64] = EngineRecord(code: $1["code"], kernels: $1["kernels"])
             }
-            var (found, reasons): ([Int64: [ScoreRecord]], [String: Reason]) = ([:], [:])
+            var scoresByVideo: [Int64: [ScoreRecord]] = [:]
+            var reasons: [String: Reason] = [:]
             let scores = try Row.fetchCursor(
                 database,
                 sql: """
@@ -202,13 +209,14 @@ extension Store {
                 }
                 score.value = row[4]
                 score.engine = (row[5] as Int64?).flatMap { engines[$0] }
-                (score.provenance, score.terms) = (row[6], row[7])
+                score.provenance = row[6]
+                score.terms = row[7]
                 if let part, let values: String = row[8] {
                     score.parts = [part: try CanonicalJSON.value([Double].self, values)]
                 }
-                found[row[0], default: []].append(score)
+                scoresByVideo[row[0], default: []].append(score)
             }
-            return found
+            return scoresByVideo
         }
     }
 }

@@ -83,6 +83,9 @@ extension Store {
 
     /// Writes a new database with only these results, without cached features and without the paths of this machine.
     ///
+    /// A snapshot of this database is attached to an empty one under the name `whole`. The wanted rows are copied from it,
+    /// and then their paths are shortened.
+    ///
     /// - Parameter shorten: removes the paths from a text.
     package func writeCopy(
         of sent: SentResults, to path: String, shorten: @escaping @Sendable (String) -> String

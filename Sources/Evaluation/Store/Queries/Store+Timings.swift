@@ -5,11 +5,11 @@ extension Store {
     /// Stores the timings of a video. If an ended run has the video, its existing timings are not replaced.
     static func insert(_ timings: [Timing], video: Int64, _ origin: Origin, in database: Database) throws {
         guard !timings.isEmpty else { return }
-        let isKept = try isKept(video, besides: origin.run, in: database)
+        let isUsedByEndedRun = try isUsedByEndedRun(video, besides: origin.run, in: database)
         let session = try database.number("SELECT session FROM run WHERE id = ?", [origin.run])
         for timing in timings {
             try database.insert(
-                or: isKept ? .ignore : .replace, into: "timing",
+                or: isUsedByEndedRun ? .ignore : .replace, into: "timing",
                 [
                     "video": video, "stage": timing.stage, "seconds": timing.seconds,
                     "peak_memory": timing.peakMemory, "flops": timing.flops,
@@ -22,7 +22,7 @@ extension Store {
     /// Replaces the times of some stages of a video, unless a run that has ended shows them.
     package func revise(_ timings: [Timing], video: Int64, origin: Origin) throws {
         try write { database in
-            guard try !Self.isKept(video, besides: origin.run, in: database) else { return }
+            guard try !Self.isUsedByEndedRun(video, besides: origin.run, in: database) else { return }
             try Self.insert(timings, video: video, origin, in: database)
         }
     }

@@ -1,6 +1,9 @@
 internal import GRDB
 
-/// Recognises trials, so that pruning keeps the videos of the full experiment before them.
+/// Recognises trials, so that `prune` keeps the videos of the full experiment before them.
+///
+/// Normally only the last experiment of a results folder keeps its videos. But a user who has evaluated 300 samples and then
+/// tries something with `--limit 5` does not mean to give up the other 295.
 extension Store {
     /// The options with which a command takes only some samples of its test sets.
     private static let selectingOptions = ["--limit", "--skip", "--categories", "--include", "--exclude"]

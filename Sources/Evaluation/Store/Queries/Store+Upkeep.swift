@@ -56,18 +56,19 @@ extension Store {
         }
     }
 
-    /// Removes so many features, or those that it takes to free `bytes`. Returns how many bytes they had.
+    /// Removes up to `count` of the oldest features, and stops early once `bytes` are freed. Returns the freed bytes.
     private func removeOldest(_ count: Int, upTo bytes: Int) throws -> Int {
         try write { database in
             let features = try Row.fetchCursor(
                 database, sql: "SELECT id, length(elements) AS bytes FROM feature ORDER BY id LIMIT ?",
                 arguments: [count])
-            var (last, removed): (Int64?, Int) = (nil, 0)
+            var lastID: Int64?
+            var removed = 0
             while removed < bytes, let feature = try features.next() {
-                last = feature["id"]
+                lastID = feature["id"]
                 removed += feature["bytes"] as Int
             }
-            try database.execute(sql: "DELETE FROM feature WHERE id <= ?", arguments: [last])
+            try database.execute(sql: "DELETE FROM feature WHERE id <= ?", arguments: [lastID])
             return removed
         }
     }

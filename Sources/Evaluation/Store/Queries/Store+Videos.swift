@@ -2,6 +2,10 @@ internal import Foundation
 internal import GRDB
 
 /// Claims videos for a process, and records their files or failures.
+///
+/// A *claim* reserves a video, so that no other process works on it at the same time. Runs share the rows of `video`, but the
+/// results of a run that has *ended* (finished, or partial after some failures) must not change. When such a video gets a new
+/// file, the ended run keeps the old row, and the new file goes into a new row; see `renew`.
 extension Store {
     /// The result of claiming a video for this process.
     package enum Claim: Sendable, Hashable {
@@ -72,24 +76,26 @@ extension Store {
         return try claims.noting(content, code: code, body)
     }
 
-    /// Records the finished file of a video. Scores belong to its contents: another file has none yet.
+    /// Records the finished file of a video, and releases the claim on it. If the file has other bytes than before, the video
+    /// loses its scores.
     package func finish(video: Int64, file: VideoFile, timings: [Timing], origin: Origin = Origin()) throws {
         try write { database in
-            var answer = video
-            let known = try String.fetchOne(
+            var resultRow = video
+            let storedHash = try String.fetchOne(
                 database, sql: "SELECT sha256 FROM video WHERE id = ?", arguments: [video])
-            if known == file.sha256 {
-                // Ended runs may have rows of their own for the lost file.
+            if storedHash == file.sha256 {
+                // The same bytes were written again, for example after the file was lost. Ended runs may have separate rows
+                // with the old path, so all rows with this path and hash get the new path.
                 try database.execute(
                     sql: """
                         UPDATE video SET path = :path
                         WHERE sha256 = :sha256 AND path = (SELECT path FROM video WHERE id = :video)
                         """, arguments: ["path": file.path, "sha256": file.sha256, "video": video])
             } else {
-                answer = try Self.renew(video, for: origin.run, in: database)
-                try Self.update(answer, file: file, origin, in: database)
+                resultRow = try Self.renew(video, for: origin.run, in: database)
+                try Self.update(resultRow, file: file, origin, in: database)
             }
-            try Self.insert(timings, video: answer, origin, in: database)
+            try Self.insert(timings, video: resultRow, origin, in: database)
         }
         release(video: video)
     }
@@ -97,7 +103,7 @@ extension Store {
     /// Records why a video could not be generated or read. The next run tries again.
     package func fail(video: Int64, cause: Reason, origin: Origin = Origin()) throws {
         try write { database in
-            let answer = try Self.renew(video, for: origin.run, in: database)
+            let resultRow = try Self.renew(video, for: origin.run, in: database)
             try database.execute(
                 sql: """
                     UPDATE video SET status = 'failed', reason = ?, reason_parts = ?, sha256 = NULL, path = NULL,
@@ -106,7 +112,7 @@ extension Store {
                     WHERE id = ?
                     """,
                 arguments: [
-                    cause.description, try CanonicalJSON.text(cause.parts), cause.isAbsence, answer,
+                    cause.description, try CanonicalJSON.text(cause.parts), cause.isAbsence, resultRow,
                 ])
         }
         release(video: video)
@@ -143,14 +149,14 @@ extension Store {
     }
 
     /// Whether a finished run has the video, or one other than `run` that has ended.
-    static func isKept(_ video: Int64, besides run: Int64?, in database: Database) throws -> Bool {
+    static func isUsedByEndedRun(_ video: Int64, besides run: Int64?, in database: Database) throws -> Bool {
         try database.number(endedRuns + " LIMIT 1", ["video": video, "run": run]) != nil
     }
 
     /// Returns the row to which a new result of a video is written. If an ended run has the video, it keeps the old row, and
     /// the other runs get a new one.
     static func renew(_ video: Int64, for run: Int64?, in database: Database) throws -> Int64 {
-        guard try isKept(video, besides: run, in: database) else {
+        guard try isUsedByEndedRun(video, besides: run, in: database) else {
             try removeScores(of: video, in: database)
             return video
         }

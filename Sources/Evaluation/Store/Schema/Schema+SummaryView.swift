@@ -1,8 +1,17 @@
 /// The SQL view of the means that reports show.
 extension Schema {
-    /// The means of a report, also while a run is going on. They follow `CommonSamples` of `Analysis`.
+    /// Returns the SQL for a view of the means that reports show. It also works while a run is going on.
     ///
-    /// SQLite applies no outer condition to these steps, so a view of some runs has to select them here.
+    /// Variants can be compared fairly only on the same samples, so the view repeats the rule of `CommonSamples` in
+    /// `Analysis`:
+    ///
+    /// 1. `competing` lists the variants that are compared, without controls and reference videos.
+    /// 2. `ranked` excludes those that lack many samples.
+    /// 3. `common` lists the samples that all ranked variants have.
+    /// 4. `found` averages ranked variants over these samples, and all others over their own samples.
+    ///
+    /// SQLite does not apply an outer `WHERE` to materialized steps. A view of only some runs must therefore select them in
+    /// the first step, or it would read all runs.
     ///
     /// - Parameter runs: a condition on the view `runs`.
     static func summaryView(named name: String, where runs: String) -> String {
@@ -52,8 +61,9 @@ extension Schema {
         """
     }
 
-    /// Keeps the rows of the variants that have nine tenths of the expected samples, which are those of at least half of the variants.
-    /// Without the others, more samples may be expected, so it is applied twice.
+    /// Returns the SQL steps that exclude variants with too few samples. A sample is *expected* if at least half of the
+    /// variants have it, and a variant needs nine tenths of the expected samples. Excluding a variant can make further
+    /// samples expected, so the view applies these steps twice.
     private static func withoutShortVariants(_ source: String, as name: String) -> String {
         """
         \(name)_sizes AS MATERIALIZED (
