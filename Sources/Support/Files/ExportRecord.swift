@@ -1,6 +1,10 @@
 import Foundation
 
-/// Reads the hidden records that list the files i2vbench has written into a folder. `ReportFolder` writes them.
+/// Reads the hidden records that list the files i2vbench has written into a folder. `ReportFolder` writes them, as lines of
+/// JSON.
+///
+/// A report has *copies* of the images and videos that it shows, below `assets`. The records tell these from the user's own
+/// files, so that a later command does not take them for inputs.
 package struct ExportRecord {
     /// The record of a whole report.
     package static let reportName = ".i2vbench-files"
@@ -27,7 +31,8 @@ package struct ExportRecord {
     /// Whether an experiment keeps its own report here.
     package private(set) var isOfResults = false
 
-    /// Whether a file is the animation of a Markdown page. People commit it without the record, and earlier versions kept none.
+    /// Whether a file is an animation that was exported for a Markdown page, such as `README-assets/1-videos.gif`. It is
+    /// recognised by its name, because people commit it without the hidden record, and earlier versions wrote no record.
     package static func isAnimationOfPage(_ name: String, in folder: String) -> Bool {
         folder.hasSuffix("-assets/")
             && name.wholeMatch(of: #/[0-9]+-videos(-[0-9a-f]{12})?(\.edited(-[0-9]+)?)?\.gif/#) != nil
@@ -38,29 +43,34 @@ package struct ExportRecord {
         name.prefixMatch(of: #/([0-9a-f]{12}|[0-9a-f]{16}|[0-9a-f]{64})[.-]/#) != nil
     }
 
-    /// The copies that a report has put into a folder of the user's own videos or images, as seen from that folder.
+    /// Returns the files to skip when `folder` is read as an input: the copies that a report has put there, relative to
+    /// `folder`.
     ///
-    /// The result is empty if the folder has nothing else, because the user then means the copies.
+    /// A user may keep videos in `site/assets/videos`, and export a report to `site`, which adds its copies to that folder.
+    /// If the folder holds only copies, the user must mean those, and the result is empty.
     package static func copies(amongFilesIn folder: String) -> Set<String> {
         let full = URL(fileURLWithPath: folder).resolvingSymlinksInPath().path
-        let parts = ["assets", inputsFolder, previewsFolder, videosFolder]
-        guard let part = parts.first(where: { full.hasSuffix("/" + $0) }) else { return [] }
+        let assetFolders = ["assets", inputsFolder, previewsFolder, videosFolder]
+        guard let assetFolder = assetFolders.first(where: { full.hasSuffix("/" + $0) }) else { return [] }
 
-        let recorded = ExportRecord(in: String(full.dropLast(part.count + 1))).paths.filter {
-            $0.hasPrefix(part + "/")
+        let recorded = ExportRecord(in: String(full.dropLast(assetFolder.count + 1))).paths.filter {
+            $0.hasPrefix(assetFolder + "/")
         }
-        let copies = Set(recorded.map { String($0.dropFirst(part.count + 1)) })
+        let copies = Set(recorded.map { String($0.dropFirst(assetFolder.count + 1)) })
         guard !copies.isEmpty else { return [] }
         let contents = (try? FileManager.default.subpathsOfDirectory(atPath: full)) ?? []
-        let hasOthers = contents.contains { !copies.contains($0) && PathKind(at: "\(full)/\($0)") == .file }
-        return hasOthers ? copies : []
+        let hasUserFiles = contents.contains {
+            !copies.contains($0) && PathKind(at: "\(full)/\($0)") == .file
+        }
+        return hasUserFiles ? copies : []
     }
 
     /// Returns the files in a report's folder that are named like copies. Version 0.8.0 did not record its copies.
     package static func unrecordedCopies(in folder: String) -> [String] {
-        [inputsFolder, previewsFolder, videosFolder].flatMap { part in
-            let names = (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(part)")) ?? []
-            return names.filter(isNameOfCopy).map { "\(part)/\($0)" }
+        [inputsFolder, previewsFolder, videosFolder].flatMap { assetFolder in
+            let names =
+                (try? FileManager.default.contentsOfDirectory(atPath: "\(folder)/\(assetFolder)")) ?? []
+            return names.filter(isNameOfCopy).map { "\(assetFolder)/\($0)" }
         }
     }
 

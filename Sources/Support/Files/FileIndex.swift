@@ -22,7 +22,7 @@ package struct FileIndex {
     private var files: [File] = []
     /// The indices of the files for each suffix of their paths below the root, so that equal names in other folders cost no
     /// time.
-    private var byEnd: [ArraySlice<String>: [Int]] = [:]
+    private var byPathSuffix: [ArraySlice<String>: [Int]] = [:]
     /// The indices of the files for their whole paths below the root.
     private var byWholePath: [ArraySlice<String>: [Int]] = [:]
     private var names: Set<String> = []
@@ -37,7 +37,7 @@ package struct FileIndex {
         guard let name = parts.first else { return }
         let depth = absolute.hasPrefix(root) ? parts.count - Self.parts(of: root).count : 1
         let keys = parts.map(key)
-        for length in 1...max(1, depth) { byEnd[keys.prefix(length), default: []].append(files.count) }
+        for length in 1...max(1, depth) { byPathSuffix[keys.prefix(length), default: []].append(files.count) }
         byWholePath[keys.prefix(max(1, depth)), default: []].append(files.count)
         files.append(File(path: path, parts: parts, keys: keys, depth: depth))
         names.insert(keys[0])
@@ -46,7 +46,8 @@ package struct FileIndex {
 
     /// Whether any file has the last part of a cell as its name. This is fast enough for every cell of a large table.
     package func hasName(in cell: String) -> Bool {
-        // Another extension or encoding of accents makes a name longer.
+        // A cell may be a long text, so only its end is searched. The margin allows for a longer extension, and for accents
+        // that are encoded with more bytes.
         let end = cell.utf8.suffix(2 * longestName + 8)
         if let slash = end.dropLast().lastIndex(where: Self.isSlash) {
             return names.contains(key(cell[cell.utf8.index(after: slash)...]))
@@ -54,17 +55,25 @@ package struct FileIndex {
         return end.startIndex == cell.startIndex && names.contains(key(cell[...]))
     }
 
-    /// The files whose path ends with the cell, or with whose path below the root the cell ends.
+    /// Returns the files that a cell may mean. The cell may be shorter than a file's path below the root, or longer: both
+    /// `a.mp4` and `/old/disk/cats/a.mp4` match `cats/a.mp4`.
     package func matches(of cell: String) -> [Match] {
         let parts = Self.parts(of: cell)
         guard let name = parts.first else { return [] }
         let keys = parts.map(key)
-        let shorter = (1..<keys.count).flatMap { byWholePath[keys.prefix($0)] ?? [] }
-        return (byEnd[keys[...], default: []] + shorter).sorted().map { position in
+        let filesWithShorterPaths = (1..<keys.count).flatMap { byWholePath[keys.prefix($0)] ?? [] }
+        return (byPathSuffix[keys[...], default: []] + filesWithShorterPaths).sorted().map { position in
             let file = files[position]
-            let common = zip(keys, file.keys).prefix { $0 == $1 }.count
-            let merits = [stem(name) == stem(file.parts[0]), name == file.parts[0], common >= file.depth]
-            return Match(path: file.path, rank: merits.reduce(common) { 2 * $0 + ($1 ? 1 : 0) })
+            let equalPartCount = zip(keys, file.keys).prefix { $0 == $1 }.count
+            let hasSameSpelling = stem(name) == stem(file.parts[0])
+            let hasSameFullName = name == file.parts[0]
+            let coversWholePath = equalPartCount >= file.depth
+            // Each criterion adds one lower bit, so it only breaks the ties that those before it have left.
+            var rank = equalPartCount
+            for isMet in [hasSameSpelling, hasSameFullName, coversWholePath] {
+                rank = 2 * rank + (isMet ? 1 : 0)
+            }
+            return Match(path: file.path, rank: rank)
         }
     }
 
@@ -93,6 +102,8 @@ package struct FileIndex {
         return name[..<dot]
     }
 
+    /// Normalises a name: without extensions, in lower case, and with one space for each run of punctuation. `Red_Boat.mp4`
+    /// gives `red boat`.
     private func key(_ name: Substring) -> String {
         let space = UInt8(ascii: " ")
         var bytes: [UInt8] = []

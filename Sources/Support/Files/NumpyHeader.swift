@@ -1,6 +1,7 @@
 import Foundation
 
-/// The header of an array in numpy's own format: a Python dictionary of literals, parsed and never evaluated.
+/// The header of a `.npy` file. It is a Python dictionary such as `{'descr': '<f4', 'fortran_order': False, 'shape': (16,
+/// 3)}`, which is parsed and never evaluated.
 package struct NumpyHeader: Sendable, Equatable {
     /// numpy's name of the element type, such as `<f4`.
     package let type: String
@@ -18,7 +19,9 @@ package struct NumpyHeader: Sendable, Equatable {
         guard start.count == 8, start.starts(with: Self.magic), (1...3).contains(start[6]) else {
             throw Damage("a numpy array of format 1 to 3", "another beginning")
         }
-        let length = try read(start[6] == 1 ? 2 : 4).reversed().reduce(0) { $0 << 8 | Int($1) }
+        // Byte 6 is the format's version. The header's length follows, as a little-endian number.
+        let lengthBytes = start[6] == 1 ? 2 : 4
+        let length = try read(lengthBytes).reversed().reduce(0) { $0 << 8 | Int($1) }
         let text = length <= Self.largestLength ? try read(length) : []
         guard length > 0, text.count == length else {
             throw Damage("a header inside the file", "one of \(length) bytes")
@@ -36,7 +39,9 @@ package struct NumpyHeader: Sendable, Equatable {
     private static func fields(_ text: String) -> (type: String, isFortranOrder: Bool, shape: [Int])? {
         let text = text.trimmingCharacters(in: .whitespacesAndNewlines)
         guard text.hasPrefix("{"), text.hasSuffix("}") else { return nil }
-        var (type, order, shape): (Substring?, Substring?, Substring?) = (nil, nil, nil)
+        var type: Substring?
+        var order: Substring?
+        var shape: Substring?
         var rest = text.dropFirst().dropLast()
         while let match = rest.prefixMatch(of: entry) {
             switch match.1 {

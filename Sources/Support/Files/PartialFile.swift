@@ -33,16 +33,19 @@ package final class PartialFile {
     private var isKept = false
 
     /// Abandoned files are removed by their names, so no other program may use this ending.
-    private static let mark = ".i2vbench-partial"
+    private static let temporaryEnding = ".i2vbench-partial"
 
     /// Creates the file or folder under its temporary name. Throws: `Failure`.
     package init(for destination: String, isFolder: Bool = false) throws {
-        (self.destination, self.isFolder) = (destination, isFolder)
+        self.destination = destination
+        self.isFolder = isFolder
         let url = URL(fileURLWithPath: destination)
         // The longest name of a file has 255 bytes.
         let name = String(decoding: url.lastPathComponent.utf8.prefix(200), as: UTF8.self)
-        let base = "\(url.deletingLastPathComponent().path)/.\(name)\(Self.mark)"
-        var (path, number) = (base, 1)
+        let base = "\(url.deletingLastPathComponent().path)/.\(name)\(Self.temporaryEnding)"
+        // If another writer has locked this name, `-2`, `-3` and so on are tried.
+        var path = base
+        var number = 1
         while true {
             if isFolder { mkdir(path, 0o777) }
             let access = isFolder ? O_RDONLY | O_DIRECTORY : O_WRONLY | O_CREAT
@@ -50,8 +53,9 @@ package final class PartialFile {
             guard descriptor >= 0 else { throw Failure(path: destination, number: errno) }
             let isBusy = flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK
             // Another writer may have committed or removed the file between the two calls.
-            if !isBusy, Self.isSame(descriptor, path) {
-                (self.path, self.descriptor) = (path, descriptor)
+            if !isBusy, Self.isOpenFile(descriptor, path) {
+                self.path = path
+                self.descriptor = descriptor
                 break
             }
             close(descriptor)
@@ -67,13 +71,18 @@ package final class PartialFile {
     package init(for destination: String, resuming path: String) throws {
         let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
         guard descriptor >= 0 else { throw Failure(path: destination, number: errno) }
-        (self.destination, self.path, self.descriptor) = (destination, path, descriptor)
-        (isFolder, isKept) = (false, true)
+        self.destination = destination
+        self.path = path
+        self.descriptor = descriptor
+        isFolder = false
+        isKept = true
         count = Int(lseek(descriptor, 0, SEEK_END))
     }
 
-    private static func isSame(_ descriptor: Int32, _ path: String) -> Bool {
-        var (opened, named) = (stat(), stat())
+    /// Whether `path` still leads to the file that `descriptor` has open.
+    private static func isOpenFile(_ descriptor: Int32, _ path: String) -> Bool {
+        var opened = stat()
+        var named = stat()
         return fstat(descriptor, &opened) == 0 && stat(path, &named) == 0
             && (opened.st_dev, opened.st_ino) == (named.st_dev, named.st_ino)
     }
@@ -169,7 +178,9 @@ extension PartialFile {
 
     /// Whether this type gives such a name: `.NAME.i2vbench-partial` or `.NAME.i2vbench-partial-2`.
     private static func isTemporaryName(_ name: Substring) -> Bool {
-        guard name.hasPrefix("."), let found = name.range(of: mark, options: .backwards) else { return false }
+        guard name.hasPrefix("."), let found = name.range(of: temporaryEnding, options: .backwards) else {
+            return false
+        }
         let rest = name[found.upperBound...]
         return found.lowerBound != name.startIndex
             && (rest.isEmpty || rest.hasPrefix("-") && Int(rest) != nil)
@@ -181,9 +192,9 @@ extension PartialFile {
     package static func removeAbandoned(in folder: String, isDeep: Bool = false) {
         guard let names = FileManager.default.enumerator(atPath: folder) else { return }
         while let name = names.nextObject() as? String {
-            let isPart = name.split(separator: "/").last.map(isTemporaryName) ?? false
-            if isPart || !isDeep { names.skipDescendants() }
-            guard isPart else { continue }
+            let isPartial = name.split(separator: "/").last.map(isTemporaryName) ?? false
+            if isPartial || !isDeep { names.skipDescendants() }
+            guard isPartial else { continue }
             let descriptor = open("\(folder)/\(name)", O_RDONLY | O_CLOEXEC | O_NOFOLLOW)
             guard descriptor >= 0 else { continue }
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 {

@@ -20,8 +20,9 @@ package enum Placeholder: Sendable, Hashable {
     /// - Returns: nil for any other file.
     package init?(head: some Collection<UInt8>) {
         // This compares bytes, because every video is checked and is not valid text.
-        let text = head.prefix(64).drop { $0 == 32 || (9...13).contains($0) }
-            .map { (65...90).contains($0) ? $0 + 32 : $0 }
+        func isWhitespace(_ byte: UInt8) -> Bool { byte == 32 || (9...13).contains(byte) }
+        func lowercased(_ byte: UInt8) -> UInt8 { (65...90).contains(byte) ? byte + 32 : byte }
+        let text = head.prefix(64).drop(while: isWhitespace).map(lowercased)
         let beginnings: [(String, Placeholder)] = [
             ("version https://git-lfs", .gitLFS), ("/annex/objects/", .gitAnnex),
             ("<!doctype html", .webPage),

@@ -161,7 +161,12 @@ private final class Input {
     }
 
     func seek(to offset: Int64, from origin: Int32) -> Int64 {
-        let base = origin == SEEK_SET ? 0 : origin == SEEK_CUR ? position : size
+        let base =
+            switch origin {
+            case SEEK_SET: 0
+            case SEEK_CUR: position
+            default: size
+            }
         guard let target = Checked.sum(base, Int(offset)), (0...size).contains(target) else {
             return Int64(ARCHIVE_FATAL)
         }

@@ -53,8 +53,8 @@ package final class ArchiveReader: @unchecked Sendable {
     private let format: Format
     private let size: Int
     private let source: Source
-    /// libarchive only moves forward. Starting again for each member would take time with the square of their number, so
-    /// cursors are kept for later members.
+    /// A cursor is one pass of libarchive over the file, and only moves forward. A new one for each member would take
+    /// quadratic time, so used cursors are kept here for later members.
     private let idleCursors = Mutex<[ArchiveCursor]>([])
 
     private static let mostIdleCursors = 32
@@ -73,7 +73,9 @@ package final class ArchiveReader: @unchecked Sendable {
             // libarchive silently skips a member whose directory entry points at another member.
             let declared = try ZipDirectory(size: size, source: source).declaredMembers
             if declared != 0 { try readHeaders() }
-            guard declared == .max || declared == UInt16(truncatingIfNeeded: entries.count) else {
+            // The declared number has only 16 bits. A larger archive stores the highest value there, or the low bits.
+            let isCountUnknown = declared == .max
+            guard isCountUnknown || declared == UInt16(truncatingIfNeeded: entries.count) else {
                 throw Damage("\(declared) members", "\(entries.count)")
             }
         case .tar:
@@ -99,6 +101,8 @@ package final class ArchiveReader: @unchecked Sendable {
         return cursor.headerOffset
     }
 
+    /// Checks that no name occurs twice and no members overlap. It goes from the last member to the first, and extends the
+    /// range of each compressed member to the start of the next one.
     private func checkNamesAndRanges() throws {
         var names: Set<String> = []
         var end = size
@@ -164,7 +168,7 @@ package final class MemberStream {
     private let archive: ArchiveReader
     private let cursor: ArchiveCursor
     /// The part of libarchive's latest block that was not handed out yet.
-    private var pending = UnsafeRawBufferPointer(start: nil, count: 0)
+    private var unreadBytes = UnsafeRawBufferPointer(start: nil, count: 0)
     private var position = 0
 
     fileprivate init(_ entry: ArchiveReader.Entry, of archive: ArchiveReader, cursor: ArchiveCursor) {
@@ -195,13 +199,13 @@ package final class MemberStream {
             return try Array(target.utf8)[position..<end].withUnsafeBytes(body)
         }
         while position < end {
-            if pending.isEmpty {
+            if unreadBytes.isEmpty {
                 guard let block = try cursor.block(at: position, of: entry) else { throw wrongSize("fewer") }
                 guard block.count <= entry.size - position else { throw wrongSize("more") }
-                pending = block
+                unreadBytes = block
             }
-            let piece = UnsafeRawBufferPointer(rebasing: pending.prefix(end - position))
-            pending = UnsafeRawBufferPointer(rebasing: pending.dropFirst(piece.count))
+            let piece = UnsafeRawBufferPointer(rebasing: unreadBytes.prefix(end - position))
+            unreadBytes = UnsafeRawBufferPointer(rebasing: unreadBytes.dropFirst(piece.count))
             position += piece.count
             try body(piece)
         }
