@@ -105,7 +105,8 @@ struct StoreFile {
 
     /// Opens a file that needs no repair and no migration.
     func openWithoutTraces() throws -> DatabaseQueue {
-        // A journal is gone within moments unless its writer was killed. SQLite would then roll it back when it attaches the file.
+        // A journal is gone within moments unless its writer was killed. SQLite would then roll it back when it attaches the
+        // file, which would change another folder's database.
         let deadline = Date().addingTimeInterval(busySeconds)
         while access(path + "-journal", F_OK) == 0 {
             guard Date() < deadline else { throw StoreError.locked(path: path, seconds: busySeconds) }
