@@ -39,19 +39,26 @@ struct ArchiveUnpacker {
         let limit = harmlessBytes + archiveSize * maximumExpansion
         var remaining = limit
         for entry in entries {
-            // Split by bytes: a slash with a combining mark is another `Character`, but still separates folders.
-            let slash = UInt8(ascii: "/")
-            let parts = entry.name.utf8.split(separator: slash).map { String(decoding: $0, as: UTF8.self) }
-            guard entry.name.utf8.first != slash, !parts.isEmpty, !parts.contains(".."),
-                !entry.name.utf8.contains(where: { $0 < 32 || $0 == UInt8(ascii: "\\") }),
-                !parts.contains(where: { $0.hasPrefix(".i2vbench") })
-            else { throw Damage("paths inside the dataset's folder", entry.name.debugDescription) }
+            guard isSafe(memberName: entry.name) else {
+                throw Damage("paths inside the dataset's folder", entry.name.debugDescription)
+            }
             try entry.requireSupportedCompression()
             guard entry.size <= remaining else {
                 throw Damage("at most \(ByteText.text(limit)) of files", "more, up to \"\(entry.name)\"")
             }
             remaining -= entry.size
         }
+    }
+
+    /// Whether a member's path stays inside the dataset's folder, and away from the hidden files that i2vbench keeps there.
+    private static func isSafe(memberName name: String) -> Bool {
+        // Split by bytes: a slash with a combining mark is another `Character`, but still separates folders.
+        let slash = UInt8(ascii: "/")
+        let parts = name.utf8.split(separator: slash).map { String(decoding: $0, as: UTF8.self) }
+        let leavesFolder = name.utf8.first == slash || parts.contains("..")
+        let hasControlOrBackslash = name.utf8.contains { $0 < 32 || $0 == UInt8(ascii: "\\") }
+        let isReserved = parts.contains { $0.hasPrefix(".i2vbench") }
+        return !parts.isEmpty && !leavesFolder && !hasControlOrBackslash && !isReserved
     }
 
     private static func rejection(of path: String, _ damage: Damage) -> DownloadError {
@@ -77,7 +84,7 @@ struct ArchiveUnpacker {
         for (index, member) in members.enumerated() {
             if isCancelled() { throw CancellationError() }
             do {
-                if try !place(member, at: "\(folder)/\(member.name)") { conflicts.append(member.name) }
+                if try !extract(member, at: "\(folder)/\(member.name)") { conflicts.append(member.name) }
             } catch let damage as Damage {
                 throw Self.rejection(of: path, damage)
             }
@@ -86,8 +93,8 @@ struct ArchiveUnpacker {
         return conflicts
     }
 
-    /// Returns whether the target has the member's contents afterwards.
-    private func place(_ member: ArchiveReader.Entry, at target: String) throws -> Bool {
+    /// Writes a member unless something is at its path. Returns whether the target has the member's contents afterwards.
+    private func extract(_ member: ArchiveReader.Entry, at target: String) throws -> Bool {
         // Unlike `stat`, `lstat` also sees a broken link, which must not be replaced either.
         var status = stat()
         guard lstat(target, &status) != 0 else { return try hasContents(of: member, at: target) }

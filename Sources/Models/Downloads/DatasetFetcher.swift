@@ -78,7 +78,7 @@ package struct DatasetFetcher {
     {
         let downloaded = "\(folder)/.i2vbench-downloads/\(archive.name)"
         let receiptFile = downloaded + ".json"
-        if let present = present(archive, receiptFile: receiptFile) { return present }
+        if let present = alreadyUnpacked(archive, receiptFile: receiptFile) { return present }
         let local = ["\(folder)/\(archive.name)", downloaded].first { FileSystem.size($0) != nil }
         if local == nil, let variable = connection.settings.offlineVariable {
             throw unavailable(archive, reason: "\(variable) disables downloads")
@@ -88,7 +88,7 @@ package struct DatasetFetcher {
             onWait: { connection.report(.waiting) })
         defer { withExtendedLifetime(lock) {} }
         // Another process may have finished while this one waited.
-        if let present = present(archive, receiptFile: receiptFile) { return present }
+        if let present = alreadyUnpacked(archive, receiptFile: receiptFile) { return present }
 
         let path = local ?? downloaded
         var receipt =
@@ -109,7 +109,8 @@ package struct DatasetFetcher {
             conflicts: conflicts)
     }
 
-    private func present(_ archive: DatasetArchive, receiptFile: String) -> FetchedArchive? {
+    /// Returns the result of an earlier fetch, if its receipt has the expected hash and all its files still have their sizes.
+    private func alreadyUnpacked(_ archive: DatasetArchive, receiptFile: String) -> FetchedArchive? {
         guard let text = FileManager.default.contents(atPath: receiptFile),
             let receipt = try? JSONDecoder().decode(Receipt.self, from: text),
             archive.sha256 == nil || archive.sha256 == receipt.sha256,
@@ -141,10 +142,10 @@ package struct DatasetFetcher {
                 throw TransferFailure("expected \(size) bytes, the server has \(stated)")
             }
             // The ETag of a large file is its SHA-256.
-            let reported = metadata.flatMap {
+            let hubHash = metadata.flatMap {
                 $0.etag.wholeMatch(of: #/[0-9a-f]{64}/#) == nil ? nil : $0.etag
             }
-            let expected = archive.sha256 ?? reported
+            let expected = archive.sha256 ?? hubHash
             let size = archive.size ?? metadata?.size
             let partial = try lock.partial(of: path)
             // Videos hardly compress, so the unpacked files need about as much space again.
@@ -166,7 +167,7 @@ package struct DatasetFetcher {
             try FileSystem.writing { try partial.commit(isDurable: true) }
             partial.clear()
             let verification: FetchedArchive.Verification =
-                archive.sha256 != nil ? .pinned : reported != nil ? .hub : .unverified
+                if archive.sha256 != nil { .pinned } else if hubHash != nil { .hub } else { .unverified }
             return Receipt(sha256: found, verification: verification, files: [:])
         } catch let failure as TransferFailure {
             throw unavailable(archive, reason: failure.reason)

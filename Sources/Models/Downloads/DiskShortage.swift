@@ -23,9 +23,9 @@ package struct DiskShortage: Sendable, Equatable {
         /// The device number, which is equal for all folders of one file system.
         fileprivate var disk: dev_t {
             var status = stat()
-            var place = URL(fileURLWithPath: folder).standardizedFileURL.path
-            while stat(place, &status) != 0, place.count > 1 {
-                place = (place as NSString).deletingLastPathComponent
+            var existingFolder = URL(fileURLWithPath: folder).standardizedFileURL.path
+            while stat(existingFolder, &status) != 0, existingFolder.count > 1 {
+                existingFolder = (existingFolder as NSString).deletingLastPathComponent
             }
             return status.st_dev
         }
@@ -44,7 +44,8 @@ package struct DiskShortage: Sendable, Equatable {
         for (disk, weights) in disks.sorted(by: { $0.key < $1.key }) {
             let folder = weights[0].folder
             guard let available = (availableBytes ?? FileSystem.availableBytes)(folder) else { continue }
-            let needed = weights.reduce(results.disk == disk ? results.bytes : 0) { $0 + $1.bytes }
+            let resultBytes = results.disk == disk ? results.bytes : 0
+            let needed = weights.reduce(resultBytes) { $0 + $1.bytes }
             if needed > available {
                 return DiskShortage(folder: folder, needed: needed, available: available)
             }
@@ -54,7 +55,7 @@ package struct DiskShortage: Sendable, Equatable {
 
     /// Returns the bytes that each cache still needs, without those that interrupted downloads have already written.
     private static func demands(of files: [OfficialFile], _ locator: WeightLocator) -> [Demand] {
-        var ownBytes = 0
+        var ownCacheBytes = 0
         var hubBytes = 0
         var repositories: Set<URL> = []
         for file in files {
@@ -63,7 +64,7 @@ package struct DiskShortage: Sendable, Equatable {
                 hubBytes += missing
                 repositories.insert(locator.hub.repository(published))
             } else {
-                ownBytes += missing
+                ownCacheBytes += missing
             }
         }
 
@@ -78,7 +79,7 @@ package struct DiskShortage: Sendable, Equatable {
 
         let demands = [
             Demand(folder: locator.hub.folder.path, bytes: hubBytes),
-            Demand(folder: locator.cache.path, bytes: ownBytes),
+            Demand(folder: locator.cache.path, bytes: ownCacheBytes),
         ]
         return demands.filter { $0.bytes > 0 }
     }

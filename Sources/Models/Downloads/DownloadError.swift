@@ -25,7 +25,9 @@ public enum DownloadError: UserFacingError, Sendable, Equatable {
         package var isOutage = false
 
         package init(source: String, reason: String, isUnreachable: Bool = false) {
-            (self.source, self.reason, self.isUnreachable) = (source, reason, isUnreachable)
+            self.source = source
+            self.reason = reason
+            self.isUnreachable = isUnreachable
         }
     }
 }
@@ -75,19 +77,5 @@ extension DownloadError {
         case .bundle(let path, let expected, let found, let advice):
             return "\(path): expected \(expected), found \(found). \(advice)"
         }
-    }
-}
-
-/// Formats numbers of bytes for people.
-package enum ByteText {
-    /// Formats a number of bytes: `1536` gives `1.5 KiB`.
-    package static func text(_ bytes: Int) -> String {
-        let units = ["B", "KiB", "MiB", "GiB", "TiB"]
-        var (value, unit) = (Double(bytes), 0)
-        while value >= 1024, unit < units.count - 1 {
-            value /= 1024
-            unit += 1
-        }
-        return String(format: value < 10 && unit > 0 ? "%.1f" : "%.0f", value) + " " + units[unit]
     }
 }

@@ -127,8 +127,10 @@ package struct RetryPolicy: Sendable {
 
     package init() {}
 
-    func delay(fruitless: Int, asked: Double?) -> Double {
-        asked.map { min(longestAskedDelay, $0) }
-            ?? min(longestDelay, firstDelay * Double(1 << min(fruitless, 10)))
+    /// Returns the seconds to wait before the next attempt: those that the server has asked for, or else an exponential backoff.
+    func delay(attemptsWithoutData: Int, asked: Double?) -> Double {
+        if let asked { return min(longestAskedDelay, asked) }
+        let doublings = min(attemptsWithoutData, 10)
+        return min(longestDelay, firstDelay * Double(1 << doublings))
     }
 }

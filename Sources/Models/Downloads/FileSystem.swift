@@ -116,10 +116,12 @@ enum FileSystem {
 
     /// Returns the free bytes for this user on the disk of `path`, which need not exist yet.
     static func availableBytes(_ path: String) -> Int? {
-        var place = path
-        while !place.isEmpty, PathKind(at: place) == nil { place = place.parentFolder }
+        var existingPath = path
+        while !existingPath.isEmpty, PathKind(at: existingPath) == nil {
+            existingPath = existingPath.parentFolder
+        }
         var status = statvfs()
-        guard statvfs(place.isEmpty ? "." : place, &status) == 0 else { return nil }
+        guard statvfs(existingPath.isEmpty ? "." : existingPath, &status) == 0 else { return nil }
         return Int(status.f_bavail) * Int(status.f_frsize)
     }
 
@@ -147,65 +149,4 @@ enum FileSystem {
                 && $0.dropFirst(name.count).wholeMatch(of: #/(\.[0-9a-f]{8})?\.incomplete/#) != nil
         }.map { "\(path.parentFolder)/\($0)" }
     }
-}
-
-/// Keeps two processes from downloading the same file: the second one waits, and then finds the file complete.
-///
-/// It uses `flock` on a lock file that is never removed, as Python's `filelock` does. The lock ends with its process, even
-/// after a crash. On disks without locks, or with locks that hold on one machine only, several processes proceed. Each writes
-/// its own incomplete file, and the last to finish wins.
-final class DownloadLock {
-    private let descriptor: Int32
-    private var isHeld = true
-
-    /// An id of this machine. It comes from the boot id, so it is the same in all of the machine's containers.
-    private static let machine =
-        (try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)).map {
-            String($0.prefix(8))
-        }
-        ?? unique
-
-    private static var unique: String { String(UUID().uuidString.prefix(8)).lowercased() }
-
-    /// The seconds without growth after which another machine's incomplete file counts as abandoned.
-    private static let patience = 600.0
-
-    /// Opens the incomplete file of `path`. It resumes one that an earlier process has left, also on another machine.
-    func partial(of path: String) throws -> PartialFile {
-        let own = "\(path).\(isHeld ? Self.machine : Self.unique).incomplete"
-        let left = FileSystem.incomplete(of: path).first { other in
-            let changed = try? FileManager.default.attributesOfItem(atPath: other)[.modificationDate] as? Date
-            return other == path + ".incomplete" || (changed ?? .now).timeIntervalSinceNow < -Self.patience
-        }
-        if isHeld, PathKind(at: own) == nil, let left {
-            rename(left, own)
-            rename(ResumableDownload.note(beside: left), ResumableDownload.note(beside: own))
-        }
-        try FileSystem.createFolder(of: path)
-        return try FileSystem.writing { try PartialFile(for: path, resuming: own) }
-    }
-
-    /// Waits until the lock is free.
-    ///
-    /// - Parameter onWait: called once when another process holds it.
-    init(_ path: String, isCancelled: () -> Bool, onWait: () -> Void) throws {
-        try FileSystem.createFolder(of: path)
-        let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o666)
-        self.descriptor = descriptor
-        guard descriptor >= 0 else { throw FileSystem.failure(path) }
-        var isAnnounced = false
-        while flock(descriptor, LOCK_EX | LOCK_NB) != 0 {
-            if errno == EINTR { continue }
-            guard errno == EWOULDBLOCK else {
-                isHeld = false
-                return
-            }
-            if isCancelled() { throw CancellationError() }
-            if !isAnnounced { onWait() }
-            isAnnounced = true
-            usleep(100_000)
-        }
-    }
-
-    deinit { if descriptor >= 0 { close(descriptor) } }
 }

@@ -1,4 +1,3 @@
-import CCurl
 import Foundation
 
 /// A token and the server that may see it.
@@ -35,7 +34,8 @@ struct HTTPClient {
     private func follow(
         _ address: WebAddress, credential: Credential?, headers: [String], receiver: ResumableDownload?
     ) throws -> HTTPResponseHead {
-        var (address, credential) = (address, credential)
+        var address = address
+        var credential = credential
         var previous: HTTPResponseHead?
         for _ in 0...Self.maximumRedirects {
             var fields = Self.commonFields + headers
@@ -50,11 +50,14 @@ struct HTTPClient {
             guard let location = head.redirect else { return head }
             let next = try address.redirected(to: location)
             if next.origin != address.origin {
-                if receiver == nil, head["x-linked-etag"] != nil { return head }
+                let isHeadRequest = receiver == nil
+                let hasFileMetadata = head["x-linked-etag"] != nil
+                if isHeadRequest, hasFileMetadata { return head }
                 // The token is dropped for good, even if a later redirect leads back to its server.
                 credential = nil
             }
-            (previous, address) = (head, next)
+            previous = head
+            address = next
         }
         throw TransferFailure("more than \(Self.maximumRedirects) redirects")
     }
@@ -82,19 +85,19 @@ struct HTTPClient {
         _ retry: RetryPolicy, report: (DownloadEvent) -> Void, progress: () -> Int = { 0 },
         _ attempt: () throws -> Result
     ) throws -> Result {
-        var fruitless = 0
+        var attemptsWithoutData = 0
         while true {
             let before = progress()
             do {
                 return try attempt()
             } catch var failure as TransferFailure {
-                fruitless = progress() > before ? 0 : fruitless + 1
-                guard fruitless < attempts(after: failure, retry) else {
+                attemptsWithoutData = progress() > before ? 0 : attemptsWithoutData + 1
+                guard attemptsWithoutData < attempts(after: failure, retry) else {
                     failure.isOutage = isOutage(failure)
                     if let server = failure.unansweredBy { servers.noteFailure(failure, of: server) }
                     throw failure
                 }
-                let seconds = retry.delay(fruitless: fruitless, asked: failure.retryAfter)
+                let seconds = retry.delay(attemptsWithoutData: attemptsWithoutData, asked: failure.retryAfter)
                 report(.retrying(reason: failure.reason, seconds: seconds))
                 try pause(seconds)
             }
@@ -110,7 +113,8 @@ struct HTTPClient {
     /// How many attempts in a row may fail in this way.
     private func attempts(after failure: TransferFailure, _ retry: RetryPolicy) -> Int {
         if isOutage(failure) { return retry.limit }
-        // A first connection may be lost by chance, but some firewalls cut every one.
+        // This server has not answered yet. A lost connection gets one more attempt, since it may be chance. It gets no more,
+        // since some firewalls cut every connection.
         return failure.kind == .passing ? min(2, retry.limit) : 0
     }
 
@@ -121,54 +125,6 @@ struct HTTPClient {
             if isCancelled() { throw CancellationError() }
             usleep(UInt32(min(0.1, max(seconds, 0)) * 1_000_000))
         }
-    }
-}
-
-/// An http or https address, as far as redirects and tokens need it.
-struct WebAddress: Sendable, Equatable {
-    let url: URL
-
-    /// - Throws: `TransferFailure` for anything that is not http or https with a host.
-    init(_ text: String) throws {
-        guard let url = URL(string: text) else { throw TransferFailure("\(text) is not a valid URL") }
-        try self.init(url)
-    }
-
-    private init(_ url: URL) throws {
-        guard ["http", "https"].contains(url.scheme?.lowercased()), url.host?.isEmpty == false else {
-            throw TransferFailure("\(url.absoluteString) is not an http or https address")
-        }
-        self.url = url
-    }
-
-    var text: String { url.absoluteString }
-
-    /// The address without its query, which may contain a signature.
-    var shown: String { text.split(separator: "?").first.map(String.init) ?? text }
-
-    private var isEncrypted: Bool { url.scheme?.lowercased() == "https" }
-
-    var host: String { url.host?.lowercased() ?? "" }
-
-    var port: Int { url.port ?? (isEncrypted ? 443 : 80) }
-
-    var origin: String {
-        let scheme = url.scheme?.lowercased() ?? ""
-        return "\(scheme)://\(host):\(port)"
-    }
-
-    /// Where a `Location` field leads from here.
-    ///
-    /// - Throws: `TransferFailure` for other schemes, and for a step from https down to http.
-    func redirected(to location: String) throws -> WebAddress {
-        guard let target = URL(string: location, relativeTo: url)?.absoluteURL else {
-            throw TransferFailure("redirected to \"\(location)\", which is not a valid URL")
-        }
-        let next = try WebAddress(target)
-        guard next.isEncrypted || !isEncrypted else {
-            throw TransferFailure("redirected from https to \(next.shown), which is not encrypted")
-        }
-        return next
     }
 }
 
@@ -222,104 +178,5 @@ struct HTTPResponseHead: Sendable, Equatable {
             return nil
         }
         return Double(match.1).map { $0 + 1 }
-    }
-}
-
-/// Why one source did not give a file. Another attempt or another source may.
-struct TransferFailure: Error {
-    enum Kind: Sendable {
-        /// The failure is temporary, like a lost connection or a busy server, and is worth another attempt.
-        case passing
-        /// No connection was made; worth another attempt only if the server has answered before.
-        case unreachable
-        /// The failure is permanent, like a missing file or permission.
-        case final
-        /// The proxy lets no request through to this server.
-        case refusedByProxy
-    }
-
-    let reason: String
-    var kind = Kind.final
-    var retryAfter: Double?
-    /// The server that was asked and did not even begin an answer. After a redirect, it is not the source's server.
-    var unansweredBy: WebAddress?
-    /// Whether the server had answered, and then failed through all retries.
-    var isOutage = false
-
-    init(_ reason: String, _ kind: Kind = .final) { (self.reason, self.kind) = (reason, kind) }
-
-    /// Whether the request has not reached the server.
-    var isSilence: Bool { kind == .unreachable || kind == .refusedByProxy }
-
-    /// Creates the failure for an error status that a proxy has sent.
-    init(proxyStatus status: Int, for address: WebAddress) {
-        let refusal = "the proxy refuses \(address.host) (\(status))"
-        switch status {
-        case 407:
-            self.init("\(refusal); put your user name and password into the proxy's address", .refusedByProxy)
-        case 408, 429: self.init("the proxy is busy (\(status))", .passing)
-        case 500...: self.init("the proxy cannot reach \(address.host) (\(status))", .unreachable)
-        default: self.init("\(refusal); ask its administrator to allow this host", .refusedByProxy)
-        }
-        if isSilence { unansweredBy = address }
-    }
-
-    func attempt(at source: String) -> DownloadError.Attempt {
-        var attempt = DownloadError.Attempt(source: source, reason: reason, isUnreachable: isSilence)
-        attempt.isOutage = isOutage
-        attempt.isRefusedByProxy = kind == .refusedByProxy
-        return attempt
-    }
-
-    /// Creates the failure for an error code of libcurl.
-    init(_ code: CURLcode) {
-        let text = String(cString: curl_easy_strerror(code))
-        switch code {
-        case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY:
-            self.init("unknown host (\(text)); check the internet connection", .unreachable)
-        case CURLE_COULDNT_CONNECT:
-            self.init("no connection (\(text))", .unreachable)
-        case CURLE_OPERATION_TIMEDOUT:
-            self.init("the connection timed out", .passing)
-        case CURLE_PARTIAL_FILE, CURLE_RECV_ERROR, CURLE_SEND_ERROR, CURLE_GOT_NOTHING, CURLE_HTTP2,
-            CURLE_HTTP2_STREAM, CURLE_SSL_CONNECT_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_CHUNK_FAILED:
-            self.init("the connection was lost (\(text))", .passing)
-        case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE:
-            self.init(
-                "the server's certificate is not trusted (\(text)); set SSL_CERT_FILE to a file of "
-                    + "trusted certificates"
-            )
-        case CURLE_UNSUPPORTED_PROTOCOL, CURLE_URL_MALFORMAT:
-            self.init("not an http or https address")
-        default:
-            self.init("\(text) (libcurl \(code.rawValue))")
-        }
-    }
-
-    /// Creates the failure for an HTTP status other than success.
-    init(status head: HTTPResponseHead, hasToken: Bool) {
-        let code = head.status
-        let isPassing = [408, 425, 429, 500, 502, 503, 504].contains(code)
-        let ownMessage = head["x-error-message"].map { "\(code), the hub says “\($0.prefix(500))”" }
-        self.init(
-            ownMessage ?? Self.guess(at: head, isPassing: isPassing, hasToken: hasToken),
-            isPassing ? .passing : .final)
-        if isPassing { retryAfter = head.retryAfter }
-    }
-
-    /// Words the failure for a server that gives no message.
-    private static func guess(at head: HTTPResponseHead, isPassing: Bool, hasToken: Bool) -> String {
-        let code = head.status
-        return switch code {
-        case _ where head["x-error-code"] == "RepoNotFound":
-            "\(code), no such repository on the hub; it was removed or renamed, or is private"
-        case _ where head["x-error-code"] == "GatedRepo":
-            "\(code), accept the model's terms on the hub, then set HF_TOKEN"
-        case 401 where hasToken, 403 where hasToken:
-            "\(code), access denied; the token has no access (some models require accepting their terms on the hub)"
-        case 401, 403: "\(code), access denied; if it requires a login, set HF_TOKEN"
-        case 404, 410: "\(code), no such file"
-        default: isPassing ? "\(code), server error" : "unexpected status \(code)"
-        }
     }
 }

@@ -74,7 +74,8 @@ struct HTTPTransport: Sendable {
         if tunnelStatus >= 300 { throw TransferFailure(proxyStatus: tunnelStatus, for: address) }
         let head = try exchange.finish(code, from: address)
         if head.status == 407 { throw TransferFailure(proxyStatus: head.status, for: address) }
-        // Plain http has no tunnel, so a proxy shows only by its port, and its answers look like the server's.
+        // With plain http, a proxy opens no tunnel, and its refusal looks like an answer of the server. The only sign of a
+        // proxy is that libcurl has connected to another port than the address has.
         let connectedPort = curl_shim_get_number(handle, CURLINFO_PRIMARY_PORT)
         let isRelayed = tunnelStatus == 0 && connectedPort > 0 && connectedPort != address.port
         if isRelayed, head.status == 403, head["x-error-code"] == nil {
@@ -97,7 +98,8 @@ final class HTTPExchange {
     private var error: (any Error)?
 
     init(receiver: ResumableDownload?, isCancelled: @escaping () -> Bool) {
-        (self.receiver, self.isCancelled) = (receiver, isCancelled)
+        self.receiver = receiver
+        self.isCancelled = isCancelled
     }
 
     static func from(_ context: UnsafeMutableRawPointer?) -> HTTPExchange {
@@ -113,13 +115,14 @@ final class HTTPExchange {
             head = HTTPResponseHead(statusLine: line)
             isHeadComplete = false
         } else if !isHeadComplete {
-            if line.isEmpty { return complete() ? bytes.count : 0 }
+            if line.isEmpty { return endHead() ? bytes.count : 0 }
             head?.add(line)
         }
         return bytes.count
     }
 
-    private func complete() -> Bool {
+    /// Passes the complete headers to the receiver. Returns whether the exchange goes on.
+    private func endHead() -> Bool {
         guard let head, head.status >= 200 else { return true }
         isHeadComplete = true
         guard let receiver else { return true }

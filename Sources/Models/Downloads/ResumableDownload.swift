@@ -38,7 +38,9 @@ final class ResumableDownload {
     }
 
     init(_ source: Source, into partial: PartialFile, by fetcher: WeightFetcher) {
-        (self.source, self.partial, self.fetcher) = (source, partial, fetcher)
+        self.source = source
+        self.partial = partial
+        self.fetcher = fetcher
         let note = FileManager.default.contents(atPath: partial.note)
         let noted = note.flatMap { try? JSONDecoder().decode(Version.self, from: $0) }
         begunSize = noted?.size
@@ -50,15 +52,21 @@ final class ResumableDownload {
     /// - Throws: `TransferFailure` when the source does not give the file, `DownloadError` for the disk.
     func run() throws {
         try FileSystem.writing((version?.size ?? 1) - partial.count) {
-            let isKnown =
-                source.isIdentified || version?.validator != nil || version?.size == partial.count
-            let isOtherEdition = begunSize != nil && source.size != nil && begunSize != source.size
-            if !isKnown || isOtherEdition || partial.count > source.size ?? .max { try partial.restart() }
+            if !canKeepBytesOnDisk { try partial.restart() }
             try fetcher.client.persist(
                 fetcher.settings.retry, report: fetcher.report, progress: { partial.count }, attempt)
         }
         // Save the final size, so that a later process knows that the file is complete even if the server gave no size.
         version?.size = partial.count
+    }
+
+    /// Whether the bytes on disk can be taken as the beginning of the wanted file.
+    private var canKeepBytesOnDisk: Bool {
+        let canDetectChange = source.isIdentified || version?.validator != nil
+        let isComplete = version?.size == partial.count
+        let hasOtherSizeNow = begunSize != nil && source.size != nil && begunSize != source.size
+        let isTooLong = partial.count > source.size ?? .max
+        return (canDetectChange || isComplete) && !hasOtherSizeNow && !isTooLong
     }
 
     /// Makes one request for the missing bytes.

@@ -9,6 +9,7 @@ package final class ServerWatch: Sendable {
         case answers
         /// It takes connections without answering, or has stayed away through all retries. It is asked again, but not waited for.
         case unreliable
+        /// It could not be reached when it was first asked. It is skipped for the rest of the command.
         case silent(reason: TransferFailure)
     }
 
@@ -47,20 +48,21 @@ package final class ServerWatch: Sendable {
     func survey(
         _ addresses: [WebAddress], client: HTTPClient, seconds: Int, onWait: ([String]) -> Void
     ) throws {
-        let origins = Dictionary(addresses.map { ($0.origin, $0) }) { first, _ in first }
+        let unknownServers = Dictionary(addresses.map { ($0.origin, $0) }) { first, _ in first }
             .filter { origin, _ in states.withLock { $0[origin] == nil } }
-        guard !origins.isEmpty else { return }
-        let end = Mutex(false)
-        defer { end.withLock { $0 = true } }
+        guard !unknownServers.isEmpty else { return }
+        let hasSurveyEnded = Mutex(false)
+        defer { hasSurveyEnded.withLock { $0 = true } }
         var transport = client.transport
-        (transport.connectSeconds, transport.answerSeconds) = (seconds, seconds)
-        for (origin, address) in origins {
+        transport.connectSeconds = seconds
+        transport.answerSeconds = seconds
+        for (origin, address) in unknownServers {
             // Each server gets a thread, so that a host name that does not resolve blocks no other.
             Thread.detachNewThread { [self, transport] in
                 do {
                     _ = try transport.send(
                         to: origin + "/", headers: HTTPClient.commonFields, receiver: nil,
-                        isCancelled: { end.withLock(\.self) })
+                        isCancelled: { hasSurveyEnded.withLock(\.self) })
                     noteAnswer(from: address)
                 } catch let failure as TransferFailure {
                     noteFailure(failure, of: address)
@@ -70,20 +72,22 @@ package final class ServerWatch: Sendable {
             }
         }
         let start = ContinuousClock.now
-        var isTold = false
-        while case let open = origins.filter({ origin, _ in states.withLock { $0[origin] == nil } }),
-            !open.isEmpty
+        var hasAnnouncedWait = false
+        while case let awaitedServers = unknownServers.filter({ origin, _ in
+            states.withLock { $0[origin] == nil }
+        }),
+            !awaitedServers.isEmpty
         {
             if client.isCancelled() { throw CancellationError() }
             let waited = ContinuousClock.now - start
             if waited > .seconds(seconds + 1) {
-                for address in open.values {
+                for address in awaitedServers.values {
                     noteFailure(TransferFailure("no answer in \(seconds) seconds", .unreachable), of: address)
                 }
             }
-            if waited > .seconds(1), !isTold {
-                onWait(open.values.compactMap(\.url.host).sorted())
-                isTold = true
+            if waited > .seconds(1), !hasAnnouncedWait {
+                onWait(awaitedServers.values.compactMap(\.url.host).sorted())
+                hasAnnouncedWait = true
             }
             usleep(20_000)
         }

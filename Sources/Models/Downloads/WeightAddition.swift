@@ -81,9 +81,9 @@ package struct WeightAddition {
         let networks = NetworkOutline.found(in: checkpoint).flatMap(\.networks)
         let name = (path as NSString).lastPathComponent
         var files = OfficialFile.all.filter { file in
-            file.networks.contains(where: networks.contains)
-                // A scripted network has no tensor names to recognise it by, so its file name is used.
-                || networks.isEmpty && !file.isComponent && file.fileNames.contains(name)
+            if file.networks.contains(where: networks.contains) { return true }
+            // A TorchScript file has no tensor names to recognise it by, so its file name is used.
+            return networks.isEmpty && !file.isComponent && file.fileNames.contains(name)
         }
         // A hash decides among files that share a name, and identifies a scripted network under any name.
         let sha256 = try SHA256.hex(ofFile: checkpoint.path)

@@ -17,7 +17,9 @@ package struct WeightExport {
         locator: WeightLocator, isCancelled: @escaping () -> Bool = { false },
         report: @escaping (_ id: String) -> Void = { _ in }
     ) {
-        (self.locator, self.isCancelled, self.report) = (locator, isCancelled, report)
+        self.locator = locator
+        self.isCancelled = isCancelled
+        self.report = report
     }
 
     /// Writes the files to `path`, as an archive if it ends in `.tar`, and returns their size in bytes.

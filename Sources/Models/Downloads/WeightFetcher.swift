@@ -3,9 +3,15 @@ import Files
 import Foundation
 import Hashing
 
-/// Downloads published weights: files of the Hugging Face Hub into its cache, others into the cache of this package.
+/// Downloads official weights. Files of the Hugging Face Hub go into the hub's cache, and all others into i2vbench's own
+/// cache.
 ///
-/// A file gets its final name only when it is complete and its hash is correct.
+/// `fetch` tries the sources of a file one after the other. For each, it locks the destination against other processes,
+/// downloads or resumes an incomplete file, unpacks it if it is an archive, and checks its hash. Only then does the file get
+/// its final name. A different file that has this name is renamed and kept.
+///
+/// An *edition* is another file with the same weights, for example in another format. A *component* is one file of a model
+/// that consists of a folder.
 package struct WeightFetcher {
     let locator: WeightLocator
     let settings: DownloadSettings
@@ -24,7 +30,10 @@ package struct WeightFetcher {
         locator: WeightLocator, settings: DownloadSettings, servers: ServerWatch = ServerWatch(),
         isCancelled: @escaping () -> Bool = { false }, report: @escaping (DownloadEvent) -> Void = { _ in }
     ) {
-        (self.locator, self.settings, self.report, self.servers) = (locator, settings, report, servers)
+        self.locator = locator
+        self.settings = settings
+        self.report = report
+        self.servers = servers
         client = settings.client(servers: servers, isCancelled: isCancelled)
     }
 
@@ -34,26 +43,28 @@ package struct WeightFetcher {
     /// asked once.
     /// - Parameter again: whether to download a file that is present, for example because it is damaged.
     package func fetch(_ file: OfficialFile, again: Bool = false) throws -> FetchedFile {
-        var fetched = try bring(file, again: again)
+        var fetched = try fetchFromAnySource(file, again: again)
         if let expected = file.unconfirmedSHA256, let found = fetched.sha256, found != expected {
             fetched.warnings.append(
                 "\(file.id): expected SHA-256 \(expected), found \(found). The weights are used, and labelled unverified."
             )
         }
-        if again, let displaced = try uncover(fetched, as: file) { fetched.displacedFile = displaced }
-        try complete(file, with: fetched)
+        if again, let displaced = try setAsideFilesHiding(fetched, as: file) {
+            fetched.displacedFile = displaced
+        }
+        try linkIntoModelFolder(file, with: fetched)
         rememberDigest(of: fetched, as: file)
         report(.finished(wasPresent: fetched.wasPresent))
         return fetched
     }
 
-    private func bring(_ file: OfficialFile, again: Bool) throws -> FetchedFile {
+    private func fetchFromAnySource(_ file: OfficialFile, again: Bool) throws -> FetchedFile {
         if !again, let present = present(file) { return present }
         if let variable = settings.offlineVariable {
             throw DownloadError.offline(id: file.id, variable: variable)
         }
         var attempts: [DownloadError.Attempt] = []
-        var wrong: DownloadError?
+        var firstContentError: DownloadError?
         for candidate in sources(file) {
             let source = address(candidate.origin)
             let server = try? WebAddress(source)
@@ -75,11 +86,11 @@ package struct WeightFetcher {
                 case .unreadable: attempts.append(.init(source: source, reason: error.description))
                 default: throw error
                 }
-                wrong = wrong ?? error
+                firstContentError = firstContentError ?? error
             }
             if let last = attempts.last { report(.failed(last)) }
         }
-        if let wrong, attempts.count == 1 { throw wrong }
+        if let firstContentError, attempts.count == 1 { throw firstContentError }
         throw DownloadError.unavailable(
             id: file.id, attempts: attempts, advice: advice(file, after: attempts))
     }
@@ -95,7 +106,7 @@ package struct WeightFetcher {
     /// went into the hub's cache.
     ///
     /// - Returns: the new path of the one that was in use; nil if there was none.
-    private func uncover(_ fetched: FetchedFile, as file: OfficialFile) throws -> String? {
+    private func setAsideFilesHiding(_ fetched: FetchedFile, as file: OfficialFile) throws -> String? {
         var displaced: [String] = []
         while let used = locator.officialFile(for: file)?.path, used.hasPrefix(locator.cache.path + "/"),
             let newPath = try FileSystem.setAside(used, unlessEqualTo: fetched.path)
@@ -107,9 +118,9 @@ package struct WeightFetcher {
 
     /// Links a downloaded component into a model folder that the user has begun in our cache. A model is opened from one
     /// folder, so all its components must be there.
-    private func complete(_ file: OfficialFile, with fetched: FetchedFile) throws {
-        guard file.isComponent, let top = file.location.split(separator: "/").first,
-            PathKind(at: locator.cache.appendingPathComponent(String(top)).path) != nil
+    private func linkIntoModelFolder(_ file: OfficialFile, with fetched: FetchedFile) throws {
+        guard file.isComponent, let modelFolder = file.location.split(separator: "/").first,
+            PathKind(at: locator.cache.appendingPathComponent(String(modelFolder)).path) != nil
         else { return }
         let place = locator.cache.appendingPathComponent(file.location)
         guard PathKind(at: place.path) == nil, !fetched.path.hasPrefix(locator.cache.path + "/") else {
@@ -315,14 +326,17 @@ extension WeightFetcher {
         let lock = try place.lock(isCancelled: client.isCancelled, onWait: { report(.waiting) })
         defer { withExtendedLifetime(lock) {} }
         // Another process may have downloaded it while this one waited. A blob of the hub must also have the stated size.
-        if !again, let size = FileSystem.size(place.path), place.hub == nil || size == source.size ?? size {
-            return FetchedFile(id: file.id, path: try place.finish(), wasPresent: true, size: size)
+        if !again, let size = FileSystem.size(place.path) {
+            let hasStatedSize = source.size == nil || source.size == size
+            if place.hub == nil || hasStatedSize {
+                return FetchedFile(id: file.id, path: try place.finish(), wasPresent: true, size: size)
+            }
         }
-        let arrived = try lock.partial(of: place.path + (isPacked ? ".zip" : ""))
-        try ResumableDownload(source, into: arrived, by: self).run()
-        let partial = isPacked ? try FileSystem.writing { try PartialFile(for: place.path) } : arrived
+        let download = try lock.partial(of: place.path + (isPacked ? ".zip" : ""))
+        try ResumableDownload(source, into: download, by: self).run()
+        let partial = isPacked ? try FileSystem.writing { try PartialFile(for: place.path) } : download
         if isPacked {
-            try keeping(arrived, from: name) { try unpack(file, from: arrived, into: partial) }
+            try keepAsUnreadable(download, from: name) { try unpack(file, from: download, into: partial) }
         }
         report(.checking)
         let sha256 = try digest(of: partial)
@@ -331,16 +345,16 @@ extension WeightFetcher {
         do {
             isPublished = try check.compareHashes(partial.path, sha256: sha256)
         } catch let damage as Damage {
-            arrived.clear()
+            download.clear()
             throw DownloadError.wrongContent(
                 file: place.path, source: name, expected: damage.expected, found: damage.found)
         }
         // Where neither the registry nor the hub gives a hash, only the format shows whether this is the file.
         if !isPublished, place.hub == nil {
-            try keeping(arrived, from: name) { try check.checkFormat(partial.path) }
+            try keepAsUnreadable(download, from: name) { try check.checkFormat(partial.path) }
         }
         let displaced = try place.commit(partial)
-        arrived.clear()
+        download.clear()
         let receipt = DownloadReceipt(sha256: sha256, size: partial.count, source: name)
         return FetchedFile(
             id: file.id, path: try place.finish(receipt), wasPresent: false, size: partial.count,
@@ -358,7 +372,9 @@ extension WeightFetcher {
 
     /// Keeps a complete download as `NAME.unreadable` if `parse` fails. The fault may be this program's, but under its
     /// final name a useless file would prevent another download.
-    private func keeping(_ download: PartialFile, from source: String, ifFailing parse: () throws -> Void)
+    private func keepAsUnreadable(
+        _ download: PartialFile, from source: String, ifFailing parse: () throws -> Void
+    )
         throws
     {
         do {
@@ -396,43 +412,5 @@ extension WeightFetcher {
         } catch let damage as Damage {
             throw Damage("a zip archive with \(damage.expected)", damage.found)
         }
-    }
-}
-
-/// A server under the hub's address that knows nothing of commits: a cache or a mirror of plain files.
-struct PlainServer: Error {
-    /// Its answer's HTTP status.
-    let status: Int
-}
-
-/// The hub's metadata of a file: its commit, its ETag and its size.
-struct HubMetadata {
-    let commit: String
-    /// SHA-256 of large files, git's blob name of small ones.
-    let etag: String
-    /// The size in bytes, or nil if a proxy has dropped that header. The hash in the ETag is checked anyway.
-    let size: Int?
-
-    /// Asks the hub.
-    ///
-    /// - Throws: `PlainServer` when the answer is not a hub's, `TransferFailure` when there is no such file or no permission.
-    init(at url: String, credential: Credential?, client: HTTPClient) throws {
-        let head = try client.get(WebAddress(url), credential: credential, receiver: nil)
-        // Caches in front of a hub often give its files and nothing else.
-        if head["x-error-code"] == nil, [404, 405, 501].contains(head.status) {
-            throw PlainServer(status: head.status)
-        }
-        guard head.status < 400 else { throw TransferFailure(status: head, hasToken: credential != nil) }
-        guard let commit = head["x-repo-commit"], HubCache.isCommit(commit) else {
-            throw PlainServer(status: head.status)
-        }
-        // `W/"abc"` and `"abc"` are `abc`.
-        let tag = (head["x-linked-etag"] ?? head["etag"] ?? "").wholeMatch(
-            of: #/(?:W\/)?"*([A-Za-z0-9][A-Za-z0-9._-]*)"*/#)
-        guard let tag else { throw TransferFailure("the server sent no usable ETag") }
-        let length = head["x-linked-size"] ?? (head.redirect == nil ? head["content-length"] : nil)
-        self.commit = commit
-        etag = String(tag.1)
-        size = length.flatMap { Int($0) }
     }
 }

@@ -17,8 +17,10 @@ package struct WeightImport {
         locator: WeightLocator, registry: [OfficialFile] = OfficialFile.all,
         isCancelled: @escaping () -> Bool = { false }, report: @escaping (_ id: String) -> Void = { _ in }
     ) {
-        (self.locator, self.registry) = (locator, registry)
-        (self.isCancelled, self.report) = (isCancelled, report)
+        self.locator = locator
+        self.registry = registry
+        self.isCancelled = isCancelled
+        self.report = report
     }
 
     /// Imports every file of the bundle. Identical files that are already present are kept.
@@ -40,16 +42,20 @@ package struct WeightImport {
         return try files.map { entry, file in
             if isCancelled() { throw CancellationError() }
             report(entry.id)
-            return try place(entry, file, from: reader)
+            return try importUnlessPresent(entry, file, from: reader)
         }
     }
 
-    private func place(_ entry: WeightManifest.Entry, _ file: OfficialFile, from reader: BundleReader) throws
+    private func importUnlessPresent(
+        _ entry: WeightManifest.Entry, _ file: OfficialFile, from reader: BundleReader
+    ) throws
         -> FetchedFile
     {
         // An existing copy is looked for first, because a cache that several machines share may be read-only for this one.
-        let present = try (locator.officialFile(for: file)?.path).flatMap {
-            try FileSystem.size($0) == entry.size && SHA256.hex(ofFile: $0) == entry.sha256 ? $0 : nil
+        let present = try (locator.officialFile(for: file)?.path).flatMap { path in
+            let isIdentical =
+                try FileSystem.size(path) == entry.size && SHA256.hex(ofFile: path) == entry.sha256
+            return isIdentical ? path : nil
         }
         guard let present else { return try copy(entry, file, from: reader) }
         return FetchedFile(

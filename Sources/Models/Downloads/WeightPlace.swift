@@ -2,8 +2,11 @@ import Checkpoints
 import Files
 import Foundation
 
-/// The location at which an official weight file is kept. In the hub's cache it is a blob with a link in a snapshot, and in our
-/// own cache a plain file with a receipt.
+/// The location at which an official weight file is kept, in one of two caches.
+///
+/// In the Hugging Face cache, the bytes are a *blob*, a file named after its hash. A *snapshot* is the folder of one commit,
+/// and has a link to the blob under the file's real name. In i2vbench's own cache, the file is stored under its real name,
+/// and a *receipt* records its hash and source.
 struct WeightPlace {
     let file: OfficialFile
     /// The file's repository, commit and ETag in the hub's cache, or nil for our own cache.

@@ -33,15 +33,16 @@ package struct WeightVerification: Sendable, Equatable {
         guard let path = locator.officialFile(for: file)?.path else {
             throw DownloadError.absent(ids: [file.id])
         }
-        (id, self.path) = (file.id, path)
+        id = file.id
+        self.path = path
         do {
             sha256 = try SHA256.hex(ofFile: path)
         } catch {
             throw DownloadError.unreadable(path: path, reason: "\(error)")
         }
         let etag = Self.etag(path, in: locator.hub)
-        let isOwn = path == locator.cache.appendingPathComponent(file.location).path
-        let receipt = isOwn ? DownloadReceipt.read(file, in: locator.cache) : nil
+        let isInOwnCache = path == locator.cache.appendingPathComponent(file.location).path
+        let receipt = isInOwnCache ? DownloadReceipt.read(file, in: locator.cache) : nil
         let noted = receipt.map { (sha256: $0.sha256, when: ", recorded when it was downloaded") }
         let isPublished: Bool
         do {
@@ -61,7 +62,13 @@ package struct WeightVerification: Sendable, Equatable {
             problem = error.description
             return
         }
-        verdict = isPublished ? .published : etag != nil ? .hub : receipt != nil ? .asFetched : .unknown
+        if isPublished {
+            verdict = .published
+        } else if etag != nil {
+            verdict = .hub
+        } else {
+            verdict = receipt != nil ? .asFetched : .unknown
+        }
     }
 
     /// Returns the name of the hub's blob that a link leads to, if that name is a hash.
@@ -92,23 +99,26 @@ package struct WeightStatus: Sendable, Equatable {
     /// Cost: reads no file contents.
     package init(_ file: OfficialFile, locator: WeightLocator) {
         if let found = locator.officialFile(for: file)?.path {
-            (state, path, size) = (.present, found, FileSystem.size(found) ?? 0)
+            state = .present
+            path = found
+            size = FileSystem.size(found) ?? 0
             return
         }
-        let own = locator.cache.appendingPathComponent(file.location).path
-        let begun =
-            (FileSystem.incomplete(of: own) + FileSystem.incomplete(of: own + ".zip"))
+        let pathInOwnCache = locator.cache.appendingPathComponent(file.location).path
+        let downloadedBytes =
+            (FileSystem.incomplete(of: pathInOwnCache) + FileSystem.incomplete(of: pathInOwnCache + ".zip"))
             .compactMap(FileSystem.size).max() ?? 0
-        state = begun > 0 ? .incomplete : .absent
-        size = begun
+        state = downloadedBytes > 0 ? .incomplete : .absent
+        size = downloadedBytes
         switch file.firstDownload.origin {
-        case .web: path = own
+        case .web: path = pathInOwnCache
         case .hub(let published): path = locator.hub.repository(published).path
         }
     }
 }
 
-/// Compares bytes with everything that is known of the published file.
+/// Compares a file with all sizes and hashes that are known for the official one: those in the registry, the hub's ETag, and
+/// a hash that was recorded earlier. An ETag of 64 digits is a SHA-256, and one of 40 digits is git's hash of the file.
 struct ContentCheck {
     let file: OfficialFile
     /// The file's ETag on the hub, if it comes from there.
