@@ -3,8 +3,13 @@ import Foundation
 import Hashing
 import Records
 
-// Recognises the results that earlier versions stored for a custom model or metric, which saves days of generating. A database
-// migration cannot do that, because it needs the user's files.
+// Recognises the results that earlier versions of i2vbench stored for a custom model or metric, which saves days of
+// generating.
+//
+// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+// results. Earlier versions recorded less, for example no script path and no files read at run time, and computed the keys of
+// results differently. The functions here compute those earlier keys, and fill the gaps of such records with the files that
+// were most likely used. A database migration cannot do that, because it needs the user's files.
 
 // MARK: - Scripts
 
@@ -99,12 +104,11 @@ extension ProgramVariant {
             record.script == nil && record.files.allSatisfy { $0.sha256 == tree.script.sha256 }
         }
         guard !candidates.isEmpty else { return nil }
-        let forms = settingsAsModel + settingsAsMetric
-        guard
-            var found = candidates.first(where: { record in
-                forms.contains { withWeights(of: record, $0) == record.settings }
-            })
-        else { return nil }
+        let earlierForms = settingsAsModel + settingsAsMetric
+        let match = candidates.first { record in
+            earlierForms.contains { settings in withWeights(of: record, settings) == record.settings }
+        }
+        guard var found = match else { return nil }
         found.settings = withWeights(of: found, earlier.values)
         found.revision = tree.script.sha256
         return found
@@ -140,11 +144,14 @@ extension [ProgramRecord] {
     /// Completes a record without a script path with the modules that were first seen with that script, for any variant.
     func withKnownImports(_ record: ProgramRecord) -> ProgramRecord {
         guard record.script == nil else { return record }
-        let tracked = filter { other in
+        let recordsWithSameScript = filter { other in
             other.script != nil
                 && other.files.contains { $0.name == SourceFile.scriptName && $0.sha256 == record.revision }
         }
-        guard let first = tracked.last(where: { $0.revision == record.revision }) ?? tracked.last else {
+        guard
+            let first = recordsWithSameScript.last(where: { $0.revision == record.revision })
+                ?? recordsWithSameScript.last
+        else {
             return record
         }
         var completed = record
@@ -154,6 +161,7 @@ extension [ProgramRecord] {
 }
 
 extension ProgramRecord {
+    /// Whether the record is from a version that did not record which files the program reads.
     fileprivate var predatesReads: Bool { !has(.readsSeen) && !files.contains(where: \.isValueOfOption) }
 
     /// Returns the files that the program is assumed to have read where that was not recorded. The model is not loaded to find
@@ -167,7 +175,8 @@ extension ProgramRecord {
 }
 
 extension RemoteFiles {
-    /// Adds the files to a record that has only `weights`.
+    /// An earlier record may name its remote weights, such as a commit, without listing their files. This adds the files that
+    /// the program has stated for that name.
     func completing(_ record: ProgramRecord) -> ProgramRecord {
         guard !record.hasRemoteFiles, !areAccepted(by: record) else { return record }
         var completed = record

@@ -1,8 +1,11 @@
 import Files
 import Records
 
-/// The prefixes of file names in a `ProgramRecord`. A prefix says how the file is found again in a later command. A name
-/// without one is a module from the worker's description, or a path.
+/// Says how a recorded file is found again in a later command.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. The role is a prefix of a file's name there. For example, `option ckpt` is whichever file the option `ckpt`
+/// names, even if its path has changed. A name without a prefix is a module from the worker's description, or a path.
 enum FileRole: String {
     /// A module that was first imported while the process worked, after it had described itself.
     case importedModule = "import "

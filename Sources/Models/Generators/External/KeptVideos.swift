@@ -8,6 +8,15 @@ package protocol VideoEvidence: Sendable {
 }
 
 /// Decides which stored videos of one variant `--keep-videos` keeps after the model's files were edited.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. An edit normally leads to a new record, and all videos are generated again. With `--keep-videos`, the user says
+/// that the edit is *harmless*: it changes no video. The steps are:
+///
+/// 1. Find the *origin*: the record that the present files were most likely edited from.
+/// 2. Declare the edits since then harmless.
+/// 3. Look for a sample that has videos from before and after such an edit. If they clearly differ, the claim is rejected
+///    with an `objection`. Otherwise the origin's videos are kept.
 struct KeptVideos {
     /// The comparison, with the edits that the flag declares harmless.
     private(set) var comparison: ProgramComparison
@@ -17,28 +26,34 @@ struct KeptVideos {
     private(set) var objection: String?
 
     /// - Parameters:
-    ///   - own: the record that the variant would go on with without the flag.
+    ///   - currentRecord: the record that the variant would go on with without the flag.
     ///   - versions: the variant's records, the latest first.
     ///   - ofScript: the records of all variants of the script.
     init(
-        _ before: ProgramComparison, own: ProgramRecord?, versions: [ProgramRecord],
+        _ before: ProgramComparison, currentRecord: ProgramRecord?, versions: [ProgramRecord],
         ofScript: [ProgramRecord],
         _ evidence: any VideoEvidence
     ) throws {
         comparison = before
-        var others = versions.filter { $0.key != own?.key }
-        if let own {
+        var possibleOrigins = versions.filter { $0.key != currentRecord?.key }
+        if let currentRecord {
             // The variant's own record is replaced only by one with more videos, or if its command was stopped before the first
             // video.
-            let count = try evidence.videoCount(of: own)
-            others = try others.filter {
-                try evidence.videoCount(of: $0) > count || count == 0 && !own.hasEnded
+            let count = try evidence.videoCount(of: currentRecord)
+            let wasStoppedBeforeFirstVideo = count == 0 && !currentRecord.hasEnded
+            possibleOrigins = try possibleOrigins.filter {
+                try evidence.videoCount(of: $0) > count || wasStoppedBeforeFirstVideo
             }
         }
-        while let origin = before.origin(among: others, by: before.changes) {
-            let after = Self.declaringEdits(since: origin, isTried: own != nil, ofScript: ofScript, before)
-            let inTrial = try own.flatMap { try evidence.differingSample($0, origin) }
-            guard let sample = try inTrial ?? Self.differingSample(among: ofScript, before, after, evidence)
+        while let origin = before.origin(among: possibleOrigins, by: before.changes) {
+            let after = Self.declaringEdits(
+                since: origin, hasCurrentRecord: currentRecord != nil, ofScript: ofScript, before)
+            let sampleDifferingFromCurrent = try currentRecord.flatMap {
+                try evidence.differingSample($0, origin)
+            }
+            guard
+                let sample = try sampleDifferingFromCurrent
+                    ?? Self.differingSample(among: ofScript, before, after, evidence)
             else {
                 comparison = after
                 record = after.match(among: [origin])
@@ -48,22 +63,27 @@ struct KeptVideos {
             let files = before.changes(since: origin).map(\.present.path).joined(separator: ", ")
             objection =
                 objection ?? "the videos of “\(sample)” before and after the edit of \(files) clearly differ"
-            // Only a trial can show that the edit began at another version.
-            guard own != nil else { return }
-            others.removeAll { $0.key == origin.key }
+            // If the present files have videos of their own, these can be compared with those of the next possible origin.
+            // Without any, nothing suggests another origin.
+            guard currentRecord != nil else { return }
+            possibleOrigins.removeAll { $0.key == origin.key }
         }
     }
 
-    /// Declares the edits since `origin` harmless. If the present files have no record yet (`isTried` is false), only the last
-    /// edit of each shared file is covered, even if this variant has not run since an earlier one.
+    /// Returns the comparison with the edits since `origin` declared harmless.
+    ///
+    /// A module that all variants share may have gone from A to B to C, while this variant last ran with A. The user's flag
+    /// is then about the edit from B to C. So unless the present files have a record already, only the last edit of such a
+    /// file is declared harmless, and the videos from A are not kept.
     private static func declaringEdits(
-        since origin: ProgramRecord, isTried: Bool, ofScript: [ProgramRecord], _ before: ProgramComparison
+        since origin: ProgramRecord, hasCurrentRecord: Bool, ofScript: [ProgramRecord],
+        _ before: ProgramComparison
     ) -> ProgramComparison {
         var after = before
         let edited = ofScript.filter { !before.sharedChanges(since: $0).isEmpty }
         for var change in before.changes(since: origin) {
             let name = change.present.name
-            if !isTried, change.present.isShared {
+            if !hasCurrentRecord, change.present.isShared {
                 let isDeclared = before.edits.contains {
                     $0.name == name && $0.after == change.present.sha256
                 }

@@ -65,11 +65,14 @@ enum MovingPaths {
         let role: FileRole
     }
 
-    /// Returns how the program chose a file, or nil unless it listed a folder and read only the last entry by number or by
-    /// date.
+    /// Detects that a program has picked the latest file of a numbered series. It has done so if it listed `runs`, read
+    /// `runs/step_200/model.pt` and no other step, and 200 is the last entry by number or by date. Otherwise the result is
+    /// nil.
     static func choice(of path: String, in usage: WorkerUsage) -> Choice? {
         guard let reads = usage.reads else { return nil }
-        let splits = (0..<min(3, path.count { $0 == "/" } - 1)).map { Numbered(path, depth: $0) }
+        // The number may be in the name of the file, or of one of the two folders above it.
+        let depthLimit = min(3, path.count { $0 == "/" } - 1)
+        let splits = (0..<depthLimit).map { Numbered(path, depth: $0) }
         for split in splits where reads.listed.contains(split.folder) && split.pattern != split.entry {
             let readsOthers = usage.files.keys.contains { other in
                 other != path && Numbered.pattern(of: other) == Numbered.pattern(of: path)

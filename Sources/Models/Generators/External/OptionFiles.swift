@@ -2,10 +2,11 @@ import Files
 import Foundation
 import Hashing
 
-/// The files and folders that the options of a custom generator or metric name.
+/// The files and folders that the options of a custom generator or metric name, as in `ckpt: runs/model.pt`.
 ///
-/// In a new key, a file is represented by its SHA-256, and a folder by its path relative to the program. The files in a folder
-/// that matter are listed in the key's `ProgramRecord`.
+/// Results are stored under a *key* that includes the values of all options. For a file, the key has its SHA-256 instead of
+/// its path, so that overwriting a checkpoint gives new results. For a folder, the key has the path relative to the program,
+/// and the `ProgramRecord` of the results lists the files in it that matter.
 package struct OptionFiles: Sendable {
     /// The values of all options as text, as a new key has them.
     private(set) var settings: [String: String] = [:]

@@ -16,14 +16,14 @@ package final class OutputPaths: @unchecked Sendable {
 
     /// Guards all batches too. `Mutex` cannot wait for a change.
     private let condition = NSCondition()
-    private var open: [Batch] = []
+    private var unfinishedBatches: [Batch] = []
 
     package func begin() -> Batch {
         condition.withLock {
             let batch = Batch()
-            batch.concurrent = open.map(\.answers)
-            for other in open { other.concurrent.append(batch.answers) }
-            open.append(batch)
+            batch.concurrent = unfinishedBatches.map(\.answers)
+            for other in unfinishedBatches { other.concurrent.append(batch.answers) }
+            unfinishedBatches.append(batch)
             return batch
         }
     }
@@ -31,7 +31,7 @@ package final class OutputPaths: @unchecked Sendable {
     package func end(_ batch: Batch, paths: Set<String>) {
         condition.withLock {
             batch.answers.paths = paths
-            open.removeAll { $0 === batch }
+            unfinishedBatches.removeAll { $0 === batch }
             condition.broadcast()
         }
     }

@@ -1,10 +1,13 @@
 import Files
 import Records
 
-/// How the paths of a record's script and options relate to the present ones.
+/// How the paths in a stored record relate to the present paths of the script and of its options' files. The cases go from
+/// the closest match to the most distant one.
 ///
-/// Equal files do not show that two models are the same: a copy of a script may read another checkpoint beside it, and another
-/// folder may have a further file. So the paths belong to a model's identity.
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. Equal files do not prove that two models are the same: a copy of a script may read another checkpoint in its own
+/// folder. The paths are therefore part of a model's identity. If the recorded path is gone, the model has moved. If it still
+/// exists, there are two models.
 enum Placement: Comparable {
     /// The same paths in the project, which may have moved as a whole.
     case same

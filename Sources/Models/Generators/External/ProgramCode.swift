@@ -2,8 +2,18 @@ import Files
 import Records
 import Synchronization
 
-/// Tracks the files that one variant of a custom model, or one custom metric, uses in this command. It collects what the
-/// processes read, and checks that against the files from which the keys of its results were made. It is thread-safe.
+/// Tracks the files that one variant of a custom model, or one custom metric, uses during this command. It is thread-safe.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. Results are stored under the record's *key*, so they must really come from those files. `ProgramHistory` chooses
+/// the record before any work starts. The worker processes then report what they have read and written, and `add` checks each
+/// report:
+///
+/// 1. A file that the program writes is an output or a cache, and does not count as an input.
+/// 2. A known file or environment variable must have its expected hash. Otherwise the result is rejected.
+/// 3. A file that is read for the first time is added to the record.
+///
+/// `save` writes the record to the database before any result is stored.
 package final class ProgramCode: Sendable {
     /// The settings that go into the keys, together with `revision`.
     package let settings: [String: String]
@@ -12,7 +22,7 @@ package final class ProgramCode: Sendable {
     package let key: String
     package let decision: Decision
     /// The paths of deleted files that its stored results were made with.
-    package var missingFiles: [String] { missing.map(\.path) }
+    package var missingFiles: [String] { deletedInputs.map(\.path) }
 
     /// The reasons why stored results are reused, or are not.
     package struct Decision: Sendable {
@@ -42,7 +52,7 @@ package final class ProgramCode: Sendable {
         /// The hash that each file must have in every process, by its full path.
         var expected: [String: String] = [:]
         /// The reported files that are in the record, or do not belong there.
-        var handled: Set<String> = []
+        var handledReads: Set<String> = []
         var handledWrites: Set<String> = []
         /// The full paths of the files that the program is known to write.
         var written: Set<String> = []
@@ -51,7 +61,7 @@ package final class ProgramCode: Sendable {
 
     private let variant: ProgramVariant
     private var tree: SourceTree { variant.tree }
-    private let missing: [SourceFile]
+    private let deletedInputs: [SourceFile]
     private let history: ProgramHistory
     private let state: Mutex<State>
     /// Held while the database is written, which must not keep the workers waiting.
@@ -70,7 +80,7 @@ package final class ProgramCode: Sendable {
         self.history = history
 
         let entries = comparison.entries(of: record)
-        missing = entries.filter(\.isMissing).map(\.present)
+        deletedInputs = entries.filter(\.isMissing).map(\.present)
         var state = State(facts: Facts(record: record), hasResults: decision.hasResults)
         for file in variant.tree.later { state.expected[file.fullPath] = file.sha256 }
         for entry in entries where entry.present.name != SourceFile.scriptName {
@@ -125,8 +135,10 @@ package final class ProgramCode: Sendable {
             if !state.handledWrites.isEmpty { history.addWriter(state.facts.record) }
             state.facts.packages.merge(usage.packages) { $1 }
             guard hasResult else { return nil }
-            // A program that gives a result without a deleted file is not known to be the model that it was with it.
-            if let file = missing.first(where: { !OptionFiles.isRegular($0.fullPath) }) {
+            // The stored results were made with a file that has since been deleted, and the program has now run without it.
+            // It may have fallen back to something else, so this result is rejected. The remark `optional` makes the next
+            // command treat the deletion as a change.
+            if let file = deletedInputs.first(where: { !OptionFiles.isRegular($0.fullPath) }) {
                 let names = [file.name, file.option.map(FileRole.option.name)].compactMap(\.self)
                 state.facts.record.files.formUnion(names.map(Remark.optional.about))
                 return file.path
@@ -166,26 +178,28 @@ package final class ProgramCode: Sendable {
         }
     }
 
+    /// Adds newly read files to the record. Returns the path of a file whose hash is not the expected one, if there is any.
     private func addReads(of usage: WorkerUsage, to state: inout State) -> String? {
-        let known = (usage.reads?.fresh ?? [:]).filter { state.expected[$0.key] != nil }
-        var new: [SourceFile] = []
-        for (path, reported) in usage.files.merging(known, uniquingKeysWith: { $1 }).sorted(by: {
-            $0.key < $1.key
-        }) {
-            let isNew = !state.handled.contains(path)
-            if isNew { new += addIfCache(path, isFilled: reported != SourceFile.absent, to: &state) }
+        let changedInputs = (usage.reads?.fresh ?? [:]).filter { state.expected[$0.key] != nil }
+        let reportedFiles = usage.files.merging(changedInputs) { _, changed in changed }
+        var newFiles: [SourceFile] = []
+        for (path, reported) in reportedFiles.sorted(by: { $0.key < $1.key }) {
+            let isNew = !state.handledReads.contains(path)
+            if isNew { newFiles += addIfCache(path, isFilled: reported != SourceFile.absent, to: &state) }
             // The worker itself watches the files that options name.
             guard !state.written.contains(path), tree.options.hashes[path] == nil else { continue }
-            if reported == SourceFile.absent, missing.contains(where: { $0.fullPath == path }) { continue }
+            if reported == SourceFile.absent, deletedInputs.contains(where: { $0.fullPath == path }) {
+                continue
+            }
 
             let file = isNew ? tree.file(at: path, in: usage) : nil
             guard let expected = state.expected[path] ?? file?.sha256 else { continue }
             guard WorkerUsage.hash(reported, of: path) == expected else { return tree.path(of: path) }
             guard let file = file?.with(sha256: expected) else { continue }
             if !Self.relocate(file, in: &state.facts.record) { return file.path }
-            new.append(file)
+            newFiles.append(file)
         }
-        for file in new {
+        for file in newFiles {
             state.expected[file.fullPath] = file.sha256
             if usage.reads?.optional.contains(file.fullPath) == true {
                 state.facts.record.files.insert(Remark.optional.about(file.name))
@@ -194,12 +208,15 @@ package final class ProgramCode: Sendable {
                 state.facts.record.files.insert(Remark.listed.about(file.name))
             }
         }
-        state.handled.formUnion(usage.files.keys)
-        state.facts.record.files.formUnion(new)
+        state.handledReads.formUnion(usage.files.keys)
+        state.facts.record.files.formUnion(newFiles)
         return nil
     }
 
-    /// Marks a file that any variant writes.
+    /// Treats a file as a cache, and not as an input, if any variant of the script is known to write it.
+    ///
+    /// One variant may compute `embeddings.pt` from `encoder.pt`, while the next finds `embeddings.pt` and never opens the
+    /// encoder. The results of the second still depend on the encoder, so the inputs of the first are added to its record.
     ///
     /// - Returns: the files that such a cache was made from. A variant that finds the cache filled does not read them itself.
     private func addIfCache(_ path: String, isFilled: Bool, to state: inout State) -> [SourceFile] {
@@ -214,8 +231,10 @@ package final class ProgramCode: Sendable {
         return isOnlyRead && isFilled && !hasSources ? history.sources(ofCache: name, tree) : []
     }
 
-    /// Records all files of a folder that an option names, if the folder was passed to another program. It does the same for a
-    /// folder that seems unused, since an unknown library may have read it, unless it has as many files as a dataset.
+    /// Records all files of an option's folder if the program may have read them without that being reported.
+    ///
+    /// That is so if it has passed the folder to another program. It is also assumed if no file of the folder seems to be
+    /// used, since an unknown library may have read them, unless the folder has so many files that it is probably a dataset.
     private func addUnseenFolders(of usage: WorkerUsage, to state: inout State) {
         guard let reads = usage.reads, !state.facts.record.has(.readsSeen) else { return }
         state.facts.record.files.insert(Remark.readsSeen.about())

@@ -3,7 +3,12 @@ import Foundation
 import Hashing
 import Records
 
-/// Compares the files in stored `ProgramRecord`s with those on disk, allowing for edits that were declared harmless.
+/// Compares the files of stored records with those on disk.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. These results stay valid if each file is unchanged, or has had only *harmless edits*: edits of which the user has
+/// said, with `--keep-videos`, that they change no result. They also stay valid if a file that the program cannot run without
+/// was deleted, such as a checkpoint that was removed to free space.
 struct ProgramComparison {
     let tree: SourceTree
     var edits: Set<HarmlessEdit>
@@ -34,13 +39,16 @@ struct ProgramComparison {
                 // A copy of a project that lacks the original's file has not lost it.
                 let isDeleted = isGone && !versions.contains { OptionFiles.isRegular($0.fullPath) }
                 return Entry(
-                    versions: hashes, present: present, isMissing: isDeleted && needs(present, record))
+                    versions: hashes, present: present,
+                    isMissing: isDeleted && cannotRunWithout(present, record))
             }
         }
         return entries.sorted { $0.present.path < $1.present.path }
     }
 
-    private func needs(_ file: SourceFile, _ record: ProgramRecord) -> Bool {
+    /// Whether the program is assumed to fail without a deleted file. If it could run, it might give other results, so the
+    /// deletion would count as a change.
+    private func cannotRunWithout(_ file: SourceFile, _ record: ProgramRecord) -> Bool {
         if let option = file.option {
             guard record.values(ofOption: option).allSatisfy(tree.isAtSamePlace) else { return false }
             if tree.options.paths[option] == nil {
@@ -58,9 +66,9 @@ struct ProgramComparison {
         let folder = file.fullPath.parentFolder
         FileDigests.current.see(folder)
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-        let known = record.inputs.map(\.fullPath.fileName)
+        let knownFiles = record.inputs.map(\.fullPath.fileName)
         let ending = (file.fullPath as NSString).pathExtension
-        return names.contains { ($0 as NSString).pathExtension == ending && !known.contains($0) }
+        return names.contains { ($0 as NSString).pathExtension == ending && !knownFiles.contains($0) }
     }
 
     /// Whether a record from another results folder belongs to this model. The user has not said so, so it must have the same
@@ -72,17 +80,17 @@ struct ProgramComparison {
 
     /// The files that the program is known to read now and the record lacks, as the record would have them.
     func absentFiles(in record: ProgramRecord) -> [SourceFile] {
-        var known = record.script == nil ? [] : tree.listed
+        var knownFiles = record.script == nil ? [] : tree.listed
         // Nothing tells which value a declared variable had if the record lacks it.
-        if record.has(.variablesSeen) { known += tree.variables.entries(read: []) }
-        if !tree.remote.areAccepted(by: record) { known += tree.remote.files ?? [] }
+        if record.has(.variablesSeen) { knownFiles += tree.variables.entries(read: []) }
+        if !tree.remote.areAccepted(by: record) { knownFiles += tree.remote.files ?? [] }
         let names = Set(record.files.map(\.name))
-        let new = known.filter { file in
+        let unrecordedFiles = knownFiles.filter { file in
             let isOfEarlierVersion = file.option.map { !names.contains(FileRole.option.name($0)) } ?? false
             return !names.contains(file.name) && !isOfEarlierVersion
                 && !record.has(.written, about: file.name)
         }
-        return new.map { $0.with(sha256: SourceFile.absent) }
+        return unrecordedFiles.map { $0.with(sha256: SourceFile.absent) }
     }
 
     /// The files that have had an edit which is not known to be harmless.
@@ -105,15 +113,20 @@ struct ProgramComparison {
     ///
     /// - Parameter records: the latest first.
     func match(among records: [ProgramRecord]) -> ProgramRecord? {
-        let fitting = records.filter { changes(since: $0).isEmpty }
-        return fitting.first { entries(of: $0).allSatisfy(\.isUnchanged) } ?? fitting.first
+        let unchangedRecords = records.filter { changes(since: $0).isEmpty }
+        return unchangedRecords.first { entries(of: $0).allSatisfy(\.isUnchanged) } ?? unchangedRecords.first
     }
 
-    /// The record that the present files were most likely edited from: the latest, unless another differs in only some of
-    /// its changes, as after a return to another branch.
+    /// Returns the record that the present files were most likely edited from.
+    ///
+    /// This is normally the latest record. But if that differs in `a.py` and `b.py`, and an older one only in `a.py`, the
+    /// user has probably gone back to the older branch, so the older record is returned.
     func origin(among records: [ProgramRecord], by changes: (ProgramRecord) -> [Entry]) -> ProgramRecord? {
-        let names = records.map { Set(changes($0).map(\.present.name)) }
-        return zip(records, names).first { _, own in !names.contains { $0.isStrictSubset(of: own) } }?.0
+        let changedNames = records.map { Set(changes($0).map(\.present.name)) }
+        let closest = zip(records, changedNames).first { _, names in
+            !changedNames.contains { otherNames in otherNames.isStrictSubset(of: names) }
+        }
+        return closest?.0
     }
 
     /// Whether two records have the same files, as far as both have read them.

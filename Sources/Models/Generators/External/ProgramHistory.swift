@@ -6,8 +6,15 @@ import Synchronization
 
 /// Decides which stored results of a custom model or metric are still valid for its present files.
 ///
-/// A record applies if its paths are the present ones or have moved there, and every file in it is unchanged or has had only
-/// harmless edits. Otherwise the code gets a new revision, and with it other keys.
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. Its settings and its *revision*, a hash of the code, make up the *key* under which these results are stored. For
+/// each variant, `code(of:settings:)` takes these steps:
+///
+/// 1. Select the records with the same settings, whose paths are the present ones or have moved there.
+/// 2. Among them, find one whose files are all unchanged, or have had only edits that `--keep-videos` has declared harmless.
+/// 3. If there is none, make a record with a new revision. If a *neighbour*, that is another results folder, has a record of
+///    the same files, its key is taken, so that its videos can be reused.
+/// 4. Add the present files to the record, and note for the user why results are reused or not.
 package final class ProgramHistory: Sendable {
     /// The settings that determine a program's results, apart from its code.
     package struct Settings: Sendable {
@@ -34,7 +41,7 @@ package final class ProgramHistory: Sendable {
     /// The records of this command's variants that write files, by their keys.
     private let runningWriters = Mutex<[String: ProgramRecord]>([:])
     /// `SourceTree.paths` of this command's variants, by their keys. Variants with other paths must not share a key.
-    private let owners = Mutex<[String: [String]]>([:])
+    private let pathsByKey = Mutex<[String: [String]]>([:])
     private let acceptsOtherPaths: Bool
     private let edits: Mutex<Set<HarmlessEdit>>
     private let storedEdits: Set<HarmlessEdit>
@@ -57,8 +64,8 @@ package final class ProgramHistory: Sendable {
     ) {
         readNeighbours = neighbours
         self.acceptsOtherPaths = acceptsOtherPaths
-        let united = records.grouped(by: \.key).map { alike in
-            alike.dropFirst().reduce(into: alike[0]) { $0.add($1) }
+        let united = records.grouped(by: \.key).map { copies in
+            copies.dropFirst().reduce(into: copies[0]) { merged, copy in merged.add(copy) }
         }
         self.records = united.sorted { ($0.used, $0.revision) > ($1.used, $1.revision) }
         self.edits = Mutex(Set(edits))
@@ -81,8 +88,9 @@ package final class ProgramHistory: Sendable {
         }
         return [
             "I2VBENCH_PACKAGES": modules.sorted().joined(separator: " "),
-            "I2VBENCH_STORED_WEIGHTS": weights.uniqued().prefix(Self.mostQuestions).joined(separator: "\n"),
-            "I2VBENCH_DELETED": values.map(\.fullPath).uniqued().prefix(Self.mostQuestions).joined(
+            "I2VBENCH_STORED_WEIGHTS": weights.uniqued().prefix(Self.maximumListLength).joined(
+                separator: "\n"),
+            "I2VBENCH_DELETED": values.map(\.fullPath).uniqued().prefix(Self.maximumListLength).joined(
                 separator: "\n"),
         ]
     }
@@ -93,7 +101,7 @@ package final class ProgramHistory: Sendable {
     }
 
     /// A limit on the entries of a question, because an environment variable holds only 128 kB.
-    private static let mostQuestions = 400
+    private static let maximumListLength = 400
 
     /// Finds the stored record that applies to a worker's present files, or makes a new one.
     ///
@@ -111,75 +119,82 @@ package final class ProgramHistory: Sendable {
         // Edits that this command declares for other variants are left out, so the order of variants does not matter.
         var comparison = ProgramComparison(tree: tree, edits: storedEdits)
         let ofScript = records(ofScript: tree, named: settings.values["name"])
-        let alike = variant.candidates(among: records, comparison).map(records.withKnownImports)
+        let withSameSettings = variant.candidates(among: records, comparison).map(records.withKnownImports)
             .map(tree.remote.completing).filter { isFree($0.key, for: tree) }
-        let candidates = atAcceptedPaths(alike, tree)
+        let candidates = atAcceptedPaths(withSameSettings, tree)
         let keysOfScript = Set(ofScript.map(\.key))
         let versions = candidates.filter {
             ($0.script == nil || keysOfScript.contains($0.key)) && variant.hasSamePlaces(as: $0)
         }
 
-        var found = comparison.match(
+        var reusable = comparison.match(
             among: (versions + candidates).uniqued(by: \.key).filter(variant.hasRange))
         var decision = ProgramCode.Decision()
         if let evidence {
             let kept = try KeptVideos(
-                comparison, own: found, versions: versions.filter(variant.hasRange), ofScript: ofScript,
+                comparison, currentRecord: reusable, versions: versions.filter(variant.hasRange),
+                ofScript: ofScript,
                 evidence)
             comparison = kept.comparison
-            found = kept.record ?? found
+            reusable = kept.record ?? reusable
             decision.objection = kept.objection
             edits.withLock { $0.formUnion(comparison.edits) }
         }
 
-        if let found {
-            decision.keepsOtherPaths = tree.placement(of: found) == .other
-        } else if let twin = comparison.match(among: alike.filter { tree.placement(of: $0) == .other }) {
+        if let reusable {
+            decision.keepsOtherPaths = tree.placement(of: reusable) == .other
+        } else if let twin = comparison.match(
+            among: withSameSettings.filter { tree.placement(of: $0) == .other })
+        {
             decision.hasTwin = comparison.entries(of: twin).allSatisfy(\.isUnchanged)
         }
 
-        var record = found ?? newRecord(for: settings, tree, ofScript: ofScript)
-        if found == nil, let known = neighbourRecord(of: variant, comparison) {
+        var record = reusable ?? newRecord(for: settings, tree, ofScript: ofScript)
+        if reusable == nil, let known = neighbourRecord(of: variant, comparison) {
             // With the same key, the videos that the neighbour has made with these files can be taken.
             record.settings = known.settings
             record.revision = known.revision
         }
-        owners.withLock { $0[record.key] = tree.paths }
-        // The database is left alone if the order stays the same.
-        let overtakesOthers = ofScript.prefix { $0.key != found?.key }.contains {
+        pathsByKey.withLock { $0[record.key] = tree.paths }
+        // Records are ordered by their time of use. It is updated only if this record has to move ahead of another version,
+        // so that repeating a command does not write to the database.
+        let overtakesOthers = ofScript.prefix { $0.key != reusable?.key }.contains {
             !comparison.sharedChanges(since: $0).isEmpty
         }
-        if found == nil || overtakesOthers || versions.first != found { record.used = now }
-        if found != nil { record.files = updatedFiles(of: record, comparison) }
+        if reusable == nil || overtakesOthers || versions.first != reusable { record.used = now }
+        if reusable != nil { record.files = updatedFiles(of: record, comparison) }
         record.files.formUnion([tree.script] + tree.listed + tree.optionValues)
         record.files.formUnion(tree.remote.files ?? [])
         record.files.formUnion(variant.remarks(for: record))
-        if found != nil, !record.has(.variablesSeen) { record.files.formUnion(tree.variables.presumed) }
+        if reusable != nil, !record.has(.variablesSeen) { record.files.formUnion(tree.variables.presumed) }
         record.files.formUnion(tree.variables.entries(read: []) + [Remark.variablesSeen.about()])
         record.script = tree.script.fullPath
         try record.cacheDescription(of: worker)
 
-        decision.hasResults = found != nil
-        if let last = found == nil
-            ? comparison.origin(among: versions, by: comparison.changes) : versions.first
-        {
-            decision.editedFiles = comparison.changes(since: last).map(\.present)
-        } else if found == nil {
+        decision.hasResults = reusable != nil
+        let previousVersion =
+            reusable == nil ? comparison.origin(among: versions, by: comparison.changes) : versions.first
+        if let previousVersion {
+            decision.editedFiles = comparison.changes(since: previousVersion).map(\.present)
+        } else if reusable == nil {
             decision.otherChanges = ofScript.lazy.compactMap(variant.declaredChanges).first ?? []
         }
         return ProgramCode(record, decision, variant, comparison, history: self)
     }
 
+    /// Whether no variant of this command with other paths has taken the key.
     private func isFree(_ key: String, for tree: SourceTree) -> Bool {
-        owners.withLock { $0[key, default: tree.paths] == tree.paths }
+        pathsByKey.withLock { $0[key, default: tree.paths] == tree.paths }
     }
 
     /// Keeps the candidates whose paths are acceptable. A model that has records under its present paths has not moved there.
     private func atAcceptedPaths(_ candidates: [ProgramRecord], _ tree: SourceTree) -> [ProgramRecord] {
         let placements = candidates.map(tree.placement(of:))
-        let isKnownHere = zip(candidates, placements).contains { $0.script != nil && $1 == .same }
-        let ofNewModel: Placement = acceptsOtherPaths ? .other : .moved
-        let limit = isKnownHere ? .fileMoved : ofNewModel
+        let isKnownHere = zip(candidates, placements).contains { record, placement in
+            record.script != nil && placement == .same
+        }
+        let limitForUnknownPaths: Placement = acceptsOtherPaths ? .other : .moved
+        let limit = isKnownHere ? .fileMoved : limitForUnknownPaths
         return zip(candidates, placements).filter { $1 <= limit }.map(\.0)
     }
 
@@ -261,9 +276,10 @@ package final class ProgramHistory: Sendable {
     {
         var revision = tree.revision
         // The description does not show files that are found only while the program runs, so these may be all that differs.
-        while let taken = records.first(where: { $0.revision == revision && $0.settings == settings.values })
-        {
-            revision = SourceTree.digest(of: taken.inputs.map(tree.present), salt: revision)
+        while let conflicting = records.first(where: {
+            $0.revision == revision && $0.settings == settings.values
+        }) {
+            revision = SourceTree.digest(of: conflicting.inputs.map(tree.present), salt: revision)
         }
         var record = ProgramRecord(
             settings: settings.values, revision: revision, script: tree.script.fullPath)

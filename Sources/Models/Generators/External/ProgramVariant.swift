@@ -2,6 +2,11 @@ import Records
 
 /// Recognises the stored records of one variant of a custom model by its settings, even if its files were edited, moved or
 /// deleted.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. It is a *candidate* for the variant if it has the same settings, or lacks only options that an edit has added and
+/// that are at their defaults. Settings that stand for files are ignored where the record lists these files, because
+/// `ProgramComparison` compares them afterwards.
 struct ProgramVariant: Sendable {
     let settings: ProgramHistory.Settings
     /// The settings with folders identified as earlier versions did; see `OptionFiles.earlierSettings`.
@@ -28,6 +33,7 @@ struct ProgramVariant: Sendable {
             }
     }
 
+    /// Whether the record has the same range of floating-point pixel values, such as 0…1. An unknown range matches any.
     func hasRange(of record: ProgramRecord) -> Bool {
         settings.floatRange == nil || record.floatRange == nil || record.floatRange == settings.floatRange
     }
@@ -43,6 +49,7 @@ struct ProgramVariant: Sendable {
         }
     }
 
+    /// The options that only select the weights, such as `revision`.
     private var weightsOptions: [String] { description.weightsOptions ?? [] }
 
     private func weightsChoice(in values: [String: String]) -> SourceFile {
@@ -72,7 +79,8 @@ struct ProgramVariant: Sendable {
         record.settings[key] == nil && settings.defaults.contains(key)
     }
 
-    /// The keys that differ, without the options whose files the record has: these are compared one by one.
+    /// Returns the names of the settings that differ from the record's. A setting that must not count, because its files are
+    /// compared instead, is first given the record's value.
     private func differingSettings(of record: ProgramRecord) -> Set<String> {
         var values = withWeights(of: record, settings.values)
         for option in weightsOptions { values[option] = record.settings[option] }

@@ -1,9 +1,10 @@
 import Records
 
-/// The files that a program's `weights` stand for, such as those that it loads from a commit on the Hugging Face Hub.
+/// The files of a custom model that need not be on this machine, such as those of a commit on the Hugging Face Hub.
 ///
-/// The program states their hashes, so they need not be downloaded. Records have them like any other file, and the `weights` in
-/// a key are then only a name.
+/// A program describes its weights by a name, `weights`, and may state the hashes of their files. A *record*
+/// (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored results. It
+/// includes these remote files, so results stay valid if a new commit has another name but the same files.
 struct RemoteFiles: Sendable {
     /// The files, or nil if the program has none or cannot list them now.
     let files: Set<SourceFile>?

@@ -3,8 +3,13 @@ import Foundation
 import Hashing
 import Records
 
-/// The files of a custom model or metric as they are on disk now: its script, its modules, and the files that its options name.
-/// It gives each file the name under which a later command finds it again.
+/// The files of a custom model or metric as they are on disk now: its script, its modules, and the files that its options
+/// name.
+///
+/// A *record* (`ProgramRecord`) lists the files, with their hashes, that a custom model or metric has used for its stored
+/// results. There, a file has a *name* that says how the program has found it, such as `option ckpt` or `import net.blocks`;
+/// see `FileRole`. This type works in both directions: `file(at:in:)` names a file that a process has read, and `present(_:)`
+/// finds the file that a recorded name stands for today.
 struct SourceTree: Sendable {
     let script: SourceFile
     /// The real hash of the script's file. For a bundled adapter, `script` may have another one.
@@ -164,7 +169,8 @@ struct SourceTree: Sendable {
         return options.paths[option] == nil && value.wasNamed(by: text)
     }
 
-    /// Whether a record of this script writes the file of this name. Its namesake in another folder of an option is another file.
+    /// Whether a record of this script says that the program writes the file of this name. A name such as `option
+    /// data/cache.pt` means another file if the record's option `data` named another folder.
     func isWritten(_ name: String, by record: ProgramRecord) -> Bool {
         guard record.has(.written, about: name), record.files.contains(script) else { return false }
         guard let value = optionValues.first(where: { Self.is(name, within: $0.name) }) else { return true }
@@ -196,13 +202,13 @@ struct SourceTree: Sendable {
         if let known = byName[recorded.name] { return known }
         if recorded.isRemote { return recorded.with(sha256: SourceFile.absent) }
         if let name = FileRole.variable.subject(of: recorded) { return variables.entry(name) }
-        let fullPath = place(of: recorded)
+        let fullPath = presentPath(of: recorded)
         return SourceFile(
             name: recorded.name, path: path(of: fullPath), fullPath: fullPath, sha256: Self.hash(of: fullPath)
         )
     }
 
-    private func place(of recorded: SourceFile) -> String {
+    private func presentPath(of recorded: SourceFile) -> String {
         if let option = recorded.option, let value = byName[FileRole.option.name(option)] {
             return value.fullPath + recorded.name.dropFirst(value.name.count)
         }
@@ -211,6 +217,7 @@ struct SourceTree: Sendable {
         {
             return found
         }
+        // A file in the script's folder moves with the script. One outside has moved too only if it exists at the new path.
         var place = recorded.fullPath
         if !recorded.path.hasPrefix("/") {
             let moved = fullPath(of: recorded.path)
@@ -218,6 +225,7 @@ struct SourceTree: Sendable {
         }
         for role in [FileRole.newest, .lastModified] {
             guard let pattern = role.subject(of: recorded) else { continue }
+            // The number of path components after the numbered one: 1 for `runs/step_#/model.pt`.
             let depth = pattern.reversed().prefix { $0 != "#" }.count { $0 == "/" }
             return MovingPaths.Numbered(place, depth: depth).current(role) ?? place
         }

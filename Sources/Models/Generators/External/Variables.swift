@@ -2,7 +2,10 @@ import Foundation
 import Hashing
 import Records
 
-/// The environment variables that a program reads. Records have them like files, with a hash of the value in this command.
+/// The environment variables that a custom model or metric reads.
+///
+/// A variable such as `GUIDANCE=7` can change the results as much as an edit of the code. It is therefore recorded like a
+/// file, with a hash of its value. Credentials, and variables that only describe the machine or the job, are ignored.
 struct Variables: Sendable {
     private let declared: [String]
     private let ignored: [String]
@@ -33,7 +36,7 @@ struct Variables: Sendable {
 
     /// Returns entries for the relevant variables among those that a process has read, and for the declared ones.
     func entries(read names: [String]) -> [SourceFile] {
-        (names.filter(counts) + declared).uniqued().map(entry)
+        (names.filter(canAffectResults) + declared).uniqued().map(entry)
     }
 
     /// The variables that results are assumed to have read if they were stored before variables were recorded.
@@ -50,7 +53,7 @@ struct Variables: Sendable {
             name: recorded, path: "$" + name, fullPath: recorded, sha256: SHA256.hex(of: (name + value).utf8))
     }
 
-    private func counts(_ name: String) -> Bool {
+    private func canAffectResults(_ name: String) -> Bool {
         let isOfMachine = Self.ofMachines.contains { Self.matches(name.uppercased(), $0) }
         return !isOfMachine && !Secrets.isCredential(variable: name)
             && !ignored.contains { Self.matches(name, $0) }

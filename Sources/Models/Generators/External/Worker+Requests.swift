@@ -3,69 +3,6 @@ import Hashing
 import Synchronization
 import Tensor
 
-/// The files, modules, packages and options that a worker process has used so far. Only the Python helper `serve` reports them.
-package struct WorkerUsage: Sendable, Hashable, Codable {
-    /// Details of the process's file accesses. All paths are full paths.
-    struct Reads: Sendable, Hashable, Codable {
-        /// Files in the form of `files` that changed during the request, most likely through the program's native code.
-        var fresh: [String: String]
-        var written: [String]
-        /// The files that the user's code has read after asking whether they exist.
-        var optional: [String]
-        /// The folders that it has listed.
-        var listed: [String]
-        /// Their entries whose dates the user's code has asked for; nil from the `serve` of earlier versions.
-        var dated: [String]?
-        /// The files such as `refs/main` that it has used in the Hub's cache; nil likewise.
-        var branches: [String]?
-        /// The folders that it has given to programs whose reads cannot be seen.
-        var passed: [String]
-        /// The names of the environment variables that the user's code has read; nil from the `serve` of earlier versions.
-        var variables: [String]?
-
-        private enum CodingKeys: String, CodingKey {
-            case fresh, written, optional, listed, dated, branches, passed, variables
-        }
-    }
-
-    /// The details, or nil from the `serve` of earlier versions.
-    var reads: Reads?
-    /// The files as they were read, by their full paths: a SHA-256, the stamp of a large one, or nothing for an absent one.
-    var files: [String: String] = [:]
-    /// The names of those that are modules, by the same paths.
-    var modules: [String: String] = [:]
-    /// `WorkerDescription.locations` of their top-level modules.
-    var locations: [String: String] = [:]
-    /// Versions of installed packages, by their names.
-    var packages: [String: String] = [:]
-    /// The options that it has read only once.
-    var options: [String] = []
-    /// The hashes of the variables that count, by their recorded names. They are added here, so that a delivered video keeps them.
-    var variableHashes: [String: String]?
-
-    private enum CodingKeys: String, CodingKey {
-        case reads, files, modules, locations, packages, options, variableHashes
-    }
-
-    /// The entry of `options` that means all of them, because the program has copied them or iterated over them.
-    static let allOptions = "*"
-
-    init() {}
-
-    /// The SHA-256 for a value of `files`; nil if the file was changed before it could be hashed.
-    static func hash(_ reported: String, of path: String) -> String? {
-        struct Changed: Error {}
-        let prefix = "stamp "
-        guard reported.hasPrefix(prefix) else { return reported }
-        let stamp = FileStamp(path: path, text: String(reported.dropFirst(prefix.count)))
-        return try? FileDigests.current.digest(stamp) {
-            let hash = try SHA256.hex(ofFile: path)
-            guard FileStamp.current(path).text == stamp.text else { throw Changed() }
-            return hash
-        }
-    }
-}
-
 extension Worker {
     /// A line that the worker writes after its description: progress, a log message, or an answer.
     struct Message: Decodable {
@@ -154,12 +91,13 @@ extension Worker {
     func send(_ requests: [Request], check: () throws -> Void) -> Reply {
         var exchange = Exchange(worker: self, requests: requests)
         var sendsSingly = false
-        while case let open = exchange.unanswered, !open.isEmpty {
-            let sent = sendsSingly ? [open[0]] : open
+        while case let unanswered = exchange.unanswered, !unanswered.isEmpty {
+            let sent = sendsSingly ? [unanswered[0]] : unanswered
             do {
                 try FileDigests.$current.withValue(digests) { try exchange.send(sent, check) }
             } catch let error as WorkerError where !error.endsWorker {
                 end(patience: 0)
+                // The process has failed. If it had several requests left, they are repeated one by one to find the cause.
                 let suspects = sent.filter(exchange.unanswered.contains)
                 if suspects.count == 1 { exchange.reply.answers[suspects[0]] = .failure(error) }
                 sendsSingly = true
@@ -173,20 +111,23 @@ extension Worker {
     }
 }
 
-/// The attempts to get answers to some requests.
+/// Sends a group of requests to a worker's process, and collects the answers over as many attempts as it takes.
+///
+/// Each attempt numbers the unanswered requests, sends them as one line of JSON, and reads messages until all have answers.
+/// If the process cannot be trusted any longer, it is ended, and `Worker.send` makes another attempt with a new one.
 private struct Exchange {
     let worker: Worker
     let requests: [Worker.Request]
     var reply = Worker.Reply()
     /// The requests that have failed in a process that may have been broken.
-    private var repeated: Set<Int> = []
+    private var retriedPositions: Set<Int> = []
     /// Whether the process was already replaced because an option's file was touched. That happens only once, since a script
     /// may touch its files itself.
     private var hasDistrustedFiles = false
     /// The positions of the requests that the process has now, by their ids.
-    private var pending: [Int: Int] = [:]
+    private var awaitedPositions: [Int: Int] = [:]
     /// The start of the time that has not been counted yet.
-    private var mark = ContinuousClock.now
+    private var lapStart = ContinuousClock.now
 
     init(worker: Worker, requests: [Worker.Request]) {
         self.worker = worker
@@ -197,27 +138,28 @@ private struct Exchange {
 
     private var name: String { worker.description.name }
 
+    /// Returns the seconds since `lapStart`, and restarts that clock.
     private mutating func lap() -> Double {
-        defer { mark = .now }
-        return (.now - mark) / .seconds(1)
+        defer { lapStart = .now }
+        return (.now - lapStart) / .seconds(1)
     }
 
     /// Returns when the requests are answered, or when the process had to be replaced.
     mutating func send(_ positions: [Int], _ check: () throws -> Void) throws {
         let fields = try positions.map { try requests[$0].fields() }
         let wasRunning = worker.isRunning
-        mark = .now
+        lapStart = .now
         let session = try worker.running(check)
         if !wasRunning { reply.loading += lap() }
         reply.includesLoading = !session.hasLoaded
 
         let ids = positions.indices.map { session.requests + 1 + $0 }
         session.requests += positions.count
-        pending = Dictionary(uniqueKeysWithValues: zip(ids, positions))
+        awaitedPositions = Dictionary(uniqueKeysWithValues: zip(ids, positions))
         session.process.send(try Self.line(of: zip(ids, fields).map { Numbered(id: $0, fields: $1) }))
 
         do {
-            while !pending.isEmpty {
+            while !awaitedPositions.isEmpty {
                 guard try take(message(from: session, check), from: session) else {
                     worker.end(patience: 0)
                     return
@@ -236,7 +178,7 @@ private struct Exchange {
 
     private func message(from session: Worker.Session, _ check: () throws -> Void) throws -> Worker.Message {
         // A program may compute a whole batch before it answers any of it.
-        let deadline = ContinuousClock.now + .seconds(worker.timeLimit * Double(pending.count))
+        let deadline = ContinuousClock.now + .seconds(worker.timeLimit * Double(awaitedPositions.count))
         let line: String
         do {
             line = try session.process.line(before: deadline, check: check)
@@ -251,7 +193,7 @@ private struct Exchange {
         return message
     }
 
-    /// Returns false if the process cannot be trusted with the pending requests.
+    /// Handles one message of the process. Returns false if the process has to be replaced before the remaining requests.
     private mutating func take(_ message: Worker.Message, from session: Worker.Session) throws -> Bool {
         if let usage = message.used {
             session.usage = worker.code?.withVariables(usage) ?? usage
@@ -267,8 +209,8 @@ private struct Exchange {
         }
         guard message.isAnswer else { return true }
 
-        let onlyID = pending.count == 1 ? pending.keys.first : nil
-        guard let id = message.id ?? onlyID, let position = pending.removeValue(forKey: id) else {
+        let onlyID = awaitedPositions.count == 1 ? awaitedPositions.keys.first : nil
+        guard let id = message.id ?? onlyID, let position = awaitedPositions.removeValue(forKey: id) else {
             throw WorkerError.garbled(worker: name, found: "an answer to request \(message.id ?? 0)")
         }
         try worker.checkFiles(isStarting: false)
@@ -304,17 +246,20 @@ private struct Exchange {
         return "\(error) (\(location)\(log))"
     }
 
-    /// After a CUDA error, a process fails on every request. So a second error in a row counts only if a new process has it too.
+    /// Records an error as the answer to a request, or returns false to have the request repeated in a new process.
+    ///
+    /// After a CUDA error, a process fails on every request, however good. A second error in a row therefore counts only if a
+    /// new process gives it too. Further requests for that same sample then fail without another restart.
     private mutating func takeError(_ reason: String, of position: Int, from session: Worker.Session) -> Bool
     {
         let request = requests[position]
         if session.hasFailed, session.badSample != request.sample, request.isWorthRestart {
-            repeated.insert(position)
+            retriedPositions.insert(position)
             return false
         }
         reply.working += lap()
         session.hasFailed = true
-        if repeated.contains(position) { session.badSample = request.sample }
+        if retriedPositions.contains(position) { session.badSample = request.sample }
         reply.answers[position] = .failure(.refused(worker: name, reason: reason))
         return true
     }

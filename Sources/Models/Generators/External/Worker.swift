@@ -5,9 +5,11 @@ import Records
 import Synchronization
 import Tensor
 
-/// Runs the program of a custom model or metric as a child process. It is started when first needed, and again after a failure.
+/// Runs the program of a custom model or metric as a child process. Only one thread may use a worker at a time.
 ///
-/// `docs/reference/workers.md` describes the protocol. Only one thread may use a worker at a time.
+/// The program's first line of output is its *description*: its name, options and files, as JSON. Creating a worker starts
+/// the program just to read that line. It is started again for the first request, and after a failure, and each time it must
+/// still have the same files and description. `docs/reference/workers.md` describes the protocol.
 package final class Worker: @unchecked Sendable {
     package let program: WorkerProgram
     /// The program's description of itself.
@@ -64,10 +66,10 @@ package final class Worker: @unchecked Sendable {
     /// - Parameter history: supplies the recorded modules and weights that the program is asked about.
     /// - Throws: `WorkerError`.
     package init(_ program: WorkerProgram, timeLimit: Double, history: ProgramHistory) throws {
-        let question = history.questions
+        let questions = history.questions
         func describe(_ program: WorkerProgram) throws -> WorkerDescription {
             do {
-                return try Self.describe(program, within: timeLimit, environment: question)
+                return try Self.describe(program, within: timeLimit, environment: questions)
             } catch let error as WorkerError {
                 guard let earlier = history.description(beforeDeletion: program) else { throw error }
                 return earlier
@@ -83,8 +85,8 @@ package final class Worker: @unchecked Sendable {
         options = try description.values(for: typed)
         optionFiles = try OptionFiles(options, of: typed, description)
         startOptions = StartOptions()
-        if let unknown = description.restart?.first(where: { [description] in description.options?[$0] == nil
-        }) {
+        let declaredOptions = description.options ?? [:]
+        if let unknown = description.restart?.first(where: { declaredOptions[$0] == nil }) {
             throw WorkerError.unusable(
                 path: program.path, expected: "names of its options in “restart”", found: "“\(unknown)”",
                 advice: "Declare this option in “options”, or remove it from “restart”.")
@@ -114,7 +116,7 @@ package final class Worker: @unchecked Sendable {
     )
         throws -> WorkerDescription
     {
-        let errors = try Scratch()
+        let errors = try StartupLog()
         let process = try start(program, environment: environment, log: errors.file)
         // It is started again for the first request: until then, others may need its memory.
         defer { process.stop(patience: 0) }
@@ -150,16 +152,17 @@ package final class Worker: @unchecked Sendable {
         var options: [String: OptionValue]
     }
 
-    /// The model that this worker needs. It gains options when a process turns out to read them only once.
+    /// The model that this worker needs: the script, and the options that a process reads only once, such as a checkpoint.
+    /// Further options join these when a process reports that it has read them only once.
     package var model: Model { model(with: options) }
 
     func model(with options: [String: OptionValue]) -> Model {
         let read = startOptions.names.withLock { $0 }
-        let fixed = options.filter { name, _ in
+        let startupOptions = options.filter { name, _ in
             guard let restart = description.restart else { return true }
             return restart.contains(name) || read.contains(name) || read.contains(WorkerUsage.allOptions)
         }
-        return Model(path: program.path, sha256: program.sha256, options: fixed)
+        return Model(path: program.path, sha256: program.sha256, options: startupOptions)
     }
 
     var isRunning: Bool { session != nil }
@@ -301,7 +304,7 @@ package final class Worker: @unchecked Sendable {
 }
 
 /// A temporary file for a program's standard error before it has a log.
-private struct Scratch: ~Copyable {
+private struct StartupLog: ~Copyable {
     let file = FileManager.default.temporaryDirectory.appendingPathComponent("i2vbench-\(UUID().uuidString)")
         .path
 
@@ -321,8 +324,8 @@ private struct Scratch: ~Copyable {
             let message = lines[lastFrame...].first(where: { !$0.hasPrefix(" ") })
         else { return nil }
         let frames = lines[...lastFrame].compactMap { $0.prefixMatch(of: #/  File "(/.+)", line (\d+)/#) }
-        let own = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
+        let lastUserFrame = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
         return WorkerError.excerpt(of: message)
-            + (own.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
+            + (lastUserFrame.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
     }
 }

@@ -32,8 +32,8 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
 
         /// Returns a value's text for the keys of results.
         func keyText(of value: OptionValue) -> String {
-            // Stored results under `true` and `false` come from scripts that were given these words as text, which is true in
-            // both cases.
+            // Earlier versions passed an untyped flag to the script as the text `true` or `false`, and Python treats both as
+            // true. Results under these spellings may be wrong, so keys now have capitals and do not find them.
             guard type == nil, case .flag(let isOn) = value else { return value.text }
             return isOn ? "True" : "False"
         }

@@ -6,9 +6,11 @@ import Glibc
 /// It ends with this process, whatever ends that, and so does everything that it has started.
 final class WorkerProcess {
     private let pid: pid_t
-    /// Requests go in and answers come out here.
-    private let (requests, answers): (Int32, Int32)
-    /// While this is open, the guard leaves the program alive.
+    /// The sockets that lead to the program's standard input and from its standard output.
+    private let requests: Int32
+    private let answers: Int32
+    /// The socket that `guardScript` waits on. When it closes, even because this process has crashed, the guard kills the
+    /// program.
     private let life: Int32
     /// A file without a name, in which its Python processes note what they read.
     private let journal = Journal()
@@ -21,7 +23,7 @@ final class WorkerProcess {
     ///
     /// The process group is not enough: torchrun gives each rank its own. So descendants are found by a variable that they
     /// inherit, which works after their parent has died, and by their parents, which works if they have dropped the variable.
-    private static let guarded = #"""
+    private static let guardScript = #"""
         mark=$1; shift
         (
             trap '' INT TERM HUP
@@ -56,7 +58,9 @@ final class WorkerProcess {
     init(_ command: [String], environment: [String: String], log: String, masking secrets: [String]) throws {
         let log = try WorkerLog(path: log, masking: secrets)
         defer { close(log.input) }
-        // Writing to a pipe without a reader would end this process; writing to a socket need not.
+        // Three socket pairs: for requests, for answers and for `life`. This process keeps the even ends, and the odd ones
+        // become the child's descriptors 0, 1 and 3. They are not pipes, because writing to a pipe without a reader would end
+        // this process.
         var ends = [Int32](repeating: -1, count: 6)
         defer { for index in [1, 3, 5] where ends[index] >= 0 { close(ends[index]) } }
         for index in [0, 2, 4] {
@@ -76,7 +80,8 @@ final class WorkerProcess {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
-        var (defaults, mask) = (sigset_t(), sigset_t())
+        var defaults = sigset_t()
+        var mask = sigset_t()
         sigfillset(&defaults)
         sigemptyset(&mask)
         posix_spawnattr_setsigdefault(&attributes, &defaults)
@@ -87,7 +92,8 @@ final class WorkerProcess {
         var variables = ProcessInfo.processInfo.environment.merging(environment) { $1 }
         variables["I2VBENCH_READS"] = journal.path
         var argv: [UnsafeMutablePointer<CChar>?] =
-            (["/bin/sh", "-c", Self.guarded, "worker", UUID().uuidString] + command).map { strdup($0) } + [
+            (["/bin/sh", "-c", Self.guardScript, "worker", UUID().uuidString] + command).map { strdup($0) }
+            + [
                 nil
             ]
         var envp: [UnsafeMutablePointer<CChar>?] = variables.map { strdup("\($0)=\($1)") } + [nil]
@@ -98,7 +104,10 @@ final class WorkerProcess {
             for index in [0, 2, 4] { close(ends[index]) }
             throw POSIXError(POSIXErrorCode(rawValue: failure) ?? .EINVAL)
         }
-        (self.pid, requests, answers, self.life) = (pid, ends[0], ends[2], ends[4])
+        self.pid = pid
+        requests = ends[0]
+        answers = ends[2]
+        life = ends[4]
         self.log = log
     }
 
@@ -177,13 +186,13 @@ final class WorkerProcess {
         hasEnded = true
         shutdown(requests, Int32(SHUT_WR))
         let begin = ContinuousClock.now
-        var isAsked = false
+        var hasSentInterrupt = false
         while !hasExited {
             let waited = (ContinuousClock.now - begin) / .seconds(1)
             if waited >= patience { break }
-            if !isAsked, waited >= 0.3 {
+            if !hasSentInterrupt, waited >= 0.3 {
                 kill(-pid, SIGINT)
-                isAsked = true
+                hasSentInterrupt = true
             }
             usleep(2_000)
         }
