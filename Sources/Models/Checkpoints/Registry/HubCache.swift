@@ -109,7 +109,10 @@ package struct HubFile: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case repository, kind, path, revision }
 
     package init(_ repository: String, kind: Kind = .model, _ path: String, revision: String = "main") {
-        (self.repository, self.kind, self.path, self.revision) = (repository, kind, path, revision)
+        self.repository = repository
+        self.kind = kind
+        self.path = path
+        self.revision = revision
     }
 
     /// The same file in the newest commit.

@@ -7,7 +7,9 @@ package struct NetworkOutline: Sendable {
     package let tensors: [String: [Int]]
 
     private init(_ networks: String..., title: String, _ tensors: [String: [Int]]) {
-        (self.networks, self.title, self.tensors) = (networks, title, tensors)
+        self.networks = networks
+        self.title = title
+        self.tensors = tensors
     }
 
     /// Returns the networks that a checkpoint holds, or none for unknown contents.

@@ -1,6 +1,10 @@
 import Hashing
 
-/// A published weight file: its source, licence and place in the cache.
+/// A published weight file: its source, licence and place in the cache. `OfficialFile.all` is the registry of these files.
+///
+/// The same weights are often available in several ways. A *mirror* is another address of the very same file. An *edition* is
+/// a different file with the same values, for example in safetensors format. A *component* is a file in the folder of a model
+/// with several networks, such as its VAE.
 public struct OfficialFile: Sendable, Hashable {
     /// Id in tables and for `i2vbench weights`.
     public let id: String
@@ -46,7 +50,10 @@ public struct OfficialFile: Sendable, Hashable {
         package let sha256: String
 
         package init(_ location: String, _ file: HubFile, size: Int, sha256: String) {
-            (self.location, origin, self.size, self.sha256) = (location, .hub(file), size, sha256)
+            self.location = location
+            origin = .hub(file)
+            self.size = size
+            self.sha256 = sha256
         }
     }
 
@@ -60,11 +67,21 @@ public struct OfficialFile: Sendable, Hashable {
         self.unconfirmedSHA256 = unconfirmedSHA256
         self.gitBlobID = gitBlobID
         self.approximateSize = approximateSize
-        (self.editions, self.values) = (editions, values)
-        (self.id, self.networks, self.collection) = (id, networks, collection)
-        (self.location, self.otherNames, self.origin) = (location, otherNames, origin)
-        (self.member, self.mirrors, self.release) = (member, mirrors, release)
-        (self.licence, self.size, self.sha256, self.citation) = (licence, size, sha256, citation)
+        self.editions = editions
+        self.values = values
+        self.id = id
+        self.networks = networks
+        self.collection = collection
+        self.location = location
+        self.otherNames = otherNames
+        self.origin = origin
+        self.member = member
+        self.mirrors = mirrors
+        self.release = release
+        self.licence = licence
+        self.size = size
+        self.sha256 = sha256
+        self.citation = citation
     }
 
     package var url: String { origin.url }
@@ -87,7 +104,11 @@ public struct OfficialFile: Sendable, Hashable {
     /// Whether a file can be shown to be this one or not. If not, it is reported as unverified.
     ///
     /// The values of a model's component are known only from an edition, so the publisher's own file may have others.
-    package var isVerifiable: Bool { sha256 != nil || gitBlobID != nil || values != nil && !isComponent }
+    package var isVerifiable: Bool {
+        let hasKnownHash = sha256 != nil || gitBlobID != nil
+        let hasKnownValues = values != nil && !isComponent
+        return hasKnownHash || hasKnownValues
+    }
 
     /// Possible names of the file.
     package var fileNames: [String] {

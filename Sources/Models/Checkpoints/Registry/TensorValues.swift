@@ -14,7 +14,9 @@ package struct TensorValues: Sendable, Hashable {
     package let sha256: String
 
     init(prefix: String = "", count: Int, sha256: String) {
-        (self.prefix, self.count, self.sha256) = (prefix, count, sha256)
+        self.prefix = prefix
+        self.count = count
+        self.sha256 = sha256
     }
 
     /// The identity of a checkpoint's weights.

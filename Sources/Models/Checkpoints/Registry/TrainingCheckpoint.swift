@@ -75,16 +75,17 @@ package struct TrainingCheckpoint: Sendable, Hashable {
     ///
     /// A folder that is named like a checkpoint but has no U-Net yet is included if it lies beside one that has.
     package static func all(at paths: [String]) -> [TrainingCheckpoint] {
-        let places = paths.flatMap { path -> [String] in
+        let candidatePaths = paths.flatMap { path -> [String] in
             guard TrainingCheckpoint(path) == nil else { return [path] }
-            let own = contents(ofTraining: path)
-            return [path] + (own.isEmpty ? trainings(in: path).flatMap(contents) : own)
+            let ownCheckpoints = contents(ofTraining: path)
+            return [path] + (ownCheckpoints.isEmpty ? trainings(in: path).flatMap(contents) : ownCheckpoints)
         }
-        let begunTrainings = Set(places.compactMap { TrainingCheckpoint($0)?.training })
-        let found = places.compactMap { place -> TrainingCheckpoint? in
+        let trainingsWithUNet = Set(candidatePaths.compactMap { TrainingCheckpoint($0)?.training })
+        let found = candidatePaths.compactMap { place -> TrainingCheckpoint? in
             if let checkpoint = TrainingCheckpoint(place) { return checkpoint }
-            let begun = TrainingCheckpoint(path: place, folder: place, isAverage: false)
-            return isNamedByScript(place) && begunTrainings.contains(begun.training) ? begun : nil
+            let incomplete = TrainingCheckpoint(path: place, folder: place, isAverage: false)
+            return isNamedByScript(place) && trainingsWithUNet.contains(incomplete.training)
+                ? incomplete : nil
         }
         return found.uniqued().grouped(by: \.series).flatMap { series in
             series.sorted { $0.position ?? 0 < $1.position ?? 0 }

@@ -16,28 +16,32 @@ package struct WeightFolder: CustomStringConvertible {
         // The enumerator does not enter a link, and a folder of weights often is one.
         let real = URL(fileURLWithPath: path).resolvingSymlinksInPath().path
         let names = FileManager.default.enumerator(atPath: real)?.compactMap { $0 as? String } ?? []
-        var (seen, repositories): (Set<String>, Set<Substring>) = ([], [])
+        var seenTargets: Set<String> = []
+        var repositoriesWithSnapshots: Set<Substring> = []
         files = names.filter { !$0.hasSuffix(".incomplete") && !$0.hasSuffix(".lock") }
             .sorted { Self.order($0) < Self.order($1) }
             .compactMap { name in
                 let url = URL(fileURLWithPath: path).appendingPathComponent(name)
                 let target = url.resolvingSymlinksInPath().path
-                guard PathKind(at: target) == .file, seen.insert(target).inserted else { return nil }
-                // A copy of a cache may have the same bytes under both names.
-                let place = name.range(of: "snapshots/") ?? name.range(of: "blobs/")
-                let repository = name[..<(place?.lowerBound ?? name.startIndex)]
-                if name.contains("snapshots/") { repositories.insert(repository) }
-                return name.contains("blobs/") && repositories.contains(repository) ? nil : url.path
+                guard PathKind(at: target) == .file, seenTargets.insert(target).inserted else { return nil }
+                // In a Hub cache, `snapshots/` has links to `blobs/`. Copying the cache may turn them into second copies, so
+                // the blobs of a repository with snapshots are skipped. The order of the names puts them last.
+                let cacheFolder = name.range(of: "snapshots/") ?? name.range(of: "blobs/")
+                let repository = name[..<(cacheFolder?.lowerBound ?? name.startIndex)]
+                if name.contains("snapshots/") { repositoriesWithSnapshots.insert(repository) }
+                let isDuplicateBlob =
+                    name.contains("blobs/") && repositoriesWithSnapshots.contains(repository)
+                return isDuplicateBlob ? nil : url.path
             }
     }
 
     /// Returns a sort key: real names before blob hashes, a sharded checkpoint's index before its parts, and safetensors before
     /// other formats.
     private static func order(_ name: String) -> (Int, String) {
-        let rank =
-            name.contains("blobs/")
-            ? 3 : name.hasSuffix(".index.json") ? 0 : name.hasSuffix(".safetensors") ? 1 : 2
-        return (rank, name)
+        if name.contains("blobs/") { return (3, name) }
+        if name.hasSuffix(".index.json") { return (0, name) }
+        if name.hasSuffix(".safetensors") { return (1, name) }
+        return (2, name)
     }
 
     /// The file with the weights of a network; nil if there is none.

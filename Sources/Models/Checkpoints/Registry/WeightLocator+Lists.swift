@@ -3,6 +3,10 @@ import Foundation
 import Hashing
 
 /// Decides which source of a list such as `trained/,official,demo` supplies a network.
+///
+/// A *source* is one entry of that list. A generator consists of several networks, of which the *main* one is its U-Net. If
+/// `trained/` has only a U-Net, the list above takes that from the folder, and the VAE and the text encoder from the official
+/// weights.
 extension WeightLocator {
     /// The source of each network in a group that runs together, such as the parts of a generator.
     ///
@@ -50,20 +54,23 @@ extension WeightLocator {
         var suppliers: [String: WeightChoice] = [:]
         var warnings: [String] = []
         for source in choice.sources {
-            let held = try networks.filter { network in
+            let networksInSource = try networks.filter { network in
                 try source == .official
                     ? (try? OfficialFile.file(for: network)) != nil : has(network, in: source)
             }
-            let earlier = held.compactMap { suppliers[$0] }
-            for network in held where suppliers[network] == nil { suppliers[network] = source }
-            guard case .path(let path) = source, earlier.count == held.count else { continue }
-            guard let first = earlier.first else {
+            let earlierSources = networksInSource.compactMap { suppliers[$0] }
+            for network in networksInSource where suppliers[network] == nil { suppliers[network] = source }
+            let suppliesNothingNew = earlierSources.count == networksInSource.count
+            guard case .path(let path) = source, suppliesNothingNew else { continue }
+            guard let first = earlierSources.first else {
                 if ofMetrics?.sources.contains(source) == true { continue }
                 throw CheckpointError.malformed(
                     file: "weights \(choice)", expected: "a network of the model in \(path)",
                     found: "none", advice: "Correct the path, or remove it from the list.")
             }
-            guard !held.contains(main) || held.count == networks.count else {
+            // A complete model may be meant as a fallback. A partial one with the main network is in the wrong order.
+            let isCompleteModel = networksInSource.count == networks.count
+            guard !networksInSource.contains(main) || isCompleteModel else {
                 throw CheckpointError.malformed(
                     file: "weights \(choice)", expected: "every source to supply a network",
                     found: "that \(path) supplies nothing, because \(first) comes first",
@@ -85,13 +92,13 @@ extension WeightLocator {
     /// source before them has the file's networks.
     package func wouldUse(_ file: OfficialFile, for choice: WeightChoice) -> Bool {
         guard choice.includesOfficial else { return false }
-        let earlier = choice.sources.prefix { $0 != .official }
+        let earlierSources = choice.sources.prefix { $0 != .official }
         // A configuration file is needed as long as any weights of its model are.
         let model = OfficialFile.all.filter { $0.collection != nil && $0.collection == file.collection }
         let networks = file.networks.isEmpty ? model.flatMap(\.networks) : file.networks
         return networks.isEmpty
             || networks.contains { network in
-                !earlier.contains { (try? has(network, in: $0)) == true }
+                !earlierSources.contains { (try? has(network, in: $0)) == true }
             }
     }
 
@@ -143,11 +150,11 @@ extension WeightLocator {
 
     /// The diffusers folder that a checkpoint belongs in, by tensors that models of every size have.
     private static func diffusionComponent(_ checkpoint: Checkpoint) -> String? {
-        let marks: KeyValuePairs = [
+        let identifyingTensors: KeyValuePairs = [
             "unet": "time_embedding.linear_1.weight", "vae": "decoder.conv_in.weight",
             "text_encoder": "text_model.embeddings.token_embedding.weight",
         ]
-        return marks.first { checkpoint.description(of: $0.value) != nil }?.key
+        return identifyingTensors.first { checkpoint.description(of: $0.value) != nil }?.key
     }
 
     private func has(_ network: String, in source: WeightChoice) throws -> Bool {
@@ -169,7 +176,7 @@ extension WeightLocator {
         if let official, official.isData { return Self.dataFile(official, at: path) != nil }
         if OfficialFile.named((path as NSString).lastPathComponent).contains(where: \.isData) { return false }
         guard let file = try candidate(for: network, official: official, at: path) else { return false }
-        // A plan asks this many times for each checkpoint of a training.
+        // The answer is cached, because a plan asks repeatedly for each checkpoint of a training run.
         return try FileDigests.current.answer("supplies \(network)", about: file) {
             try has(network, official: official, inFile: file)
         }
@@ -186,10 +193,12 @@ extension WeightLocator {
         let component = (official.location.parentFolder as NSString).lastPathComponent
         let isVideoUNet = checkpoint.description(of: "frame_stride_embedding.linear_1.weight") != nil
         if isVideoUNet { return network == "consisti2v_unet" }
-        return Self.diffusionComponent(checkpoint) ?? (file.parentFolder as NSString).lastPathComponent
-            == component
+        let componentOfFile =
+            Self.diffusionComponent(checkpoint) ?? (file.parentFolder as NSString).lastPathComponent
+        return componentOfFile == component
     }
 
+    /// Returns the file at or below `path` that would be opened for a network, or nil if there is none.
     private func candidate(for network: String, official: OfficialFile?, at path: String) throws -> String? {
         guard official != nil else {
             // The only networks without an official file are U-Nets of generators.

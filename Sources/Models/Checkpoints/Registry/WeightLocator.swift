@@ -1,7 +1,6 @@
 import Files
 import Foundation
 import Hashing
-import Synchronization
 import Tensor
 
 /// Finds weights: published files, files at a path, included demo weights or synthetic ones.
@@ -21,9 +20,10 @@ public struct WeightLocator: Sendable {
         func folder(_ name: String) -> URL? {
             environment[name].flatMap { $0.isEmpty ? nil : URL(fileURLWithPath: $0, isDirectory: true) }
         }
-        let general = folder("XDG_CACHE_HOME") ?? home.appendingPathComponent(".cache", isDirectory: true)
+        let userCache = folder("XDG_CACHE_HOME") ?? home.appendingPathComponent(".cache", isDirectory: true)
         cache =
-            folder("I2VBENCH_CACHE") ?? general.appendingPathComponent("i2vbench/weights", isDirectory: true)
+            folder("I2VBENCH_CACHE")
+            ?? userCache.appendingPathComponent("i2vbench/weights", isDirectory: true)
         hub = HubCache(environment: environment, home: home)
         self.demoFolder = demoFolder
     }
@@ -157,7 +157,8 @@ public struct WeightLocator: Sendable {
         return file.flatMap { Self.isFile($0) ? $0 : nil }
     }
 
-    /// Places where `file` can be below `folder`: its full location, or any end of it.
+    /// Returns the paths at which `file` may be below `folder`. For the location `model/unet/a.bin`, the folder may be the
+    /// cache, the model or the U-Net, which gives `model/unet/a.bin`, `unet/a.bin` and `a.bin`.
     private static func candidates(_ file: OfficialFile, in folder: URL) -> [URL] {
         let parts = file.location.split(separator: "/").map(String.init)
         let isWeights = file.isComponent && file.isCheckpoint
@@ -189,7 +190,7 @@ extension OfficialFile {
 extension WeightIdentity {
     /// The identity that these weights have now. Older results may be stored under the hash of another edition of the same
     /// weights.
-    package var current: WeightIdentity { Self.earlier[sha256] ?? self }
+    package var current: WeightIdentity { Self.identitiesByEditionHash[sha256] ?? self }
 
     /// A warning about weights that are named like an official file but are not verified to be it.
     package var caveat: String? {
@@ -207,8 +208,10 @@ extension WeightIdentity {
         }
     }
 
-    /// The current identity for the hash of each edition, both alone and combined with the hash of the aesthetic head.
-    private static let earlier: [String: WeightIdentity] = {
+    /// Maps the hash of each edition, that is another file with the same weights, to the identity that its results have now.
+    /// The aesthetic metric hashes CLIP's hash together with that of its linear head, so these combined hashes are listed
+    /// too.
+    private static let identitiesByEditionHash: [String: WeightIdentity] = {
         let head = OfficialFile.all.first { $0.id == "laion_aesthetic_l14" }?.sha256 ?? ""
         var found: [String: WeightIdentity] = [:]
         for file in OfficialFile.all {
@@ -221,111 +224,4 @@ extension WeightIdentity {
         }
         return found
     }()
-}
-
-/// The weights in an open checkpoint, under their state-dict names.
-package final class CheckpointWeights: WeightSource {
-    package let checkpoint: Checkpoint
-    private let claim: Provenance?
-    /// The registered files that this one is taken for, by its name or its place in a cache.
-    private let namesakes: [OfficialFile]
-    private let givenName: String?
-    private let digests: FileDigests
-    private let known = Mutex<WeightIdentity?>(nil)
-    private let shapes: [String: [Int]]
-    package let names: Set<String>?
-
-    /// Metadata key under which this package records the origin of weights that it writes.
-    package static let provenanceKey = "i2vbench.provenance"
-
-    /// - Parameter provenance: origin of the weights, used if neither the file's metadata nor its hash decides it.
-    ///   Only a hash can make weights official; a claim that they are counts as `unverified`.
-    /// - Parameter name: display name, for files whose path does not tell it, as in a cache of hashes.
-    package convenience init(
-        _ checkpoint: Checkpoint, provenance: Provenance? = nil, name: String? = nil,
-        digests: FileDigests = .current
-    ) {
-        self.init(
-            checkpoint,
-            standingFor: OfficialFile.named(URL(fileURLWithPath: checkpoint.path).lastPathComponent),
-            claim: provenance, name: name, digests: digests)
-    }
-
-    init(
-        _ checkpoint: Checkpoint, standingFor namesakes: [OfficialFile], claim: Provenance? = nil,
-        name: String?,
-        digests: FileDigests = .current
-    ) {
-        self.checkpoint = checkpoint
-        self.namesakes = namesakes
-        self.claim = claim
-        givenName = name
-        self.digests = digests
-        let real = checkpoint.weights.filter { !$0.type.isComplex }
-        shapes = Dictionary(real.map { ($0.name, $0.shape) }) { first, _ in first }
-        names = Set(shapes.keys)
-    }
-
-    /// Origin, name and hash of the weights. Published weights have those of the publisher's file, whatever file holds them.
-    ///
-    /// Cost: one pass over the file for the hash, the first time, and another one where its values have to decide.
-    package var identity: WeightIdentity {
-        known.withLock { known in
-            if let known { return known }
-            let sha256 = digests.digest(of: checkpoint)
-            let declared = checkpoint.metadata[Self.provenanceKey].flatMap(Provenance.init)
-            let identity =
-                if declared == .synthetic || declared == .demo {
-                    WeightIdentity(provenance: declared ?? .custom, name: name, sha256: sha256)
-                } else if let file = OfficialFile.all.first(where: { $0.matches(sha256: sha256) == true })
-                    ?? OfficialFile.all.first(where: { $0.isPublished(checkpoint, sha256: sha256) })
-                {
-                    file.identity(sha256: sha256)
-                } else {
-                    WeightIdentity(provenance: provenance, name: name, sha256: sha256)
-                }
-            known = identity
-            return identity
-        }
-    }
-
-    package func shape(of name: String) -> [Int]? { shapes[name] }
-
-    package func tensor(_ name: String, shape: [Int]) throws -> Tensor {
-        let tensor = try checkpoint.tensor(name)
-        checkpoint.release(name)
-        precondition(tensor.shape == shape, "\(name): \(shape) asked for, \(tensor.shape) announced")
-        return tensor
-    }
-
-    /// The file's name; component files are all called alike, so theirs starts with the folder.
-    private var name: String {
-        if let givenName { return givenName }
-        let parts = URL(fileURLWithPath: checkpoint.path).pathComponents
-        let isComponent = Checkpoint.componentFileNames.contains(parts.last ?? "")
-        return parts.suffix(isComponent ? 3 : 1).joined(separator: "/")
-    }
-
-    /// The origin of weights that match no registered hash or values. It is never `official`.
-    private var provenance: Provenance {
-        if namesakes.contains(where: \.isVerifiable) { return .custom }
-        if let claim { return claim == .official ? .unverified : claim }
-        return namesakes.isEmpty ? .custom : .unverified
-    }
-
-    /// Whether this is a published file, or is given as one.
-    var standsForPublishedFile: Bool { !namesakes.isEmpty || identity.provenance == .official }
-}
-
-extension FileDigests {
-    /// The digest of a checkpoint: that of its file, or of the list of its files' digests.
-    ///
-    /// Cost: one pass over new files (about a second a gigabyte); memory stays as it is.
-    func digest(of checkpoint: Checkpoint) -> String {
-        let parts = checkpoint.files.map { file in digest(file.stamp) { file.digest() } }
-        guard parts.count > 1 else { return parts[0] }
-        // Each part counts by its current identity, so that another edition of it gives the same digest.
-        let known = parts.map { WeightIdentity(provenance: .official, name: "", sha256: $0).current.sha256 }
-        return SHA256.hex(of: known.joined(separator: "\n").utf8)
-    }
 }
