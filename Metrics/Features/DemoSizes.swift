@@ -6,7 +6,8 @@ import Networks
 extension I3DConfig {
     package static var demo: I3DConfig {
         var config = I3DConfig()
-        (config.widthMultiplier, config.poolSize) = (0.125, [2, 2, 2])
+        config.widthMultiplier = 0.125
+        config.poolSize = [2, 2, 2]
         // The classes are the actions of the demo clips, static clips, and shuffled clips.
         config.classes = 43
         return config
@@ -16,7 +17,8 @@ extension I3DConfig {
 extension InceptionV3Config {
     package static var demo: InceptionV3Config {
         var config = InceptionV3Config()
-        (config.widthMultiplier, config.imageSize) = (0.125, 75)
+        config.widthMultiplier = 0.125
+        config.imageSize = 75
         // The classes are the subjects of the demo clips.
         config.classes = 21
         return config
@@ -26,7 +28,9 @@ extension InceptionV3Config {
 extension C3DConfig {
     package static var demo: C3DConfig {
         var config = C3DConfig()
-        (config.stageWidths, config.hiddenWidth, config.imageSize) = ([8, 16, 32, 48, 48], 64, 64)
+        config.stageWidths = [8, 16, 32, 48, 48]
+        config.hiddenWidth = 64
+        config.imageSize = 64
         // The classes are the actions of the demo clips.
         config.classes = 41
         return config
@@ -36,20 +40,34 @@ extension C3DConfig {
 extension Tag2TextConfig {
     package static var demo: Tag2TextConfig {
         var config = Tag2TextConfig()
-        (config.imageSize, config.visionWidth, config.windowSize) = (64, 32, 4)
-        (config.depths, config.visionHeads) = ([1, 2, 1], [1, 2, 4])
-        (config.hiddenSize, config.intermediateSize) = (64, 128)
-        (config.layers, config.heads, config.tagHeads, config.tagLayers) = (2, 2, 2, 1)
-        (config.minLength, config.maxLength) = (6, 12)
+        config.imageSize = 64
+        config.visionWidth = 32
+        config.windowSize = 4
+        config.depths = [1, 2, 1]
+        config.visionHeads = [1, 2, 4]
+        config.hiddenSize = 64
+        config.intermediateSize = 128
+        config.layers = 2
+        config.heads = 2
+        config.tagHeads = 2
+        config.tagLayers = 1
+        config.minLength = 6
+        config.maxLength = 12
         return config
     }
 }
+
 extension ViCLIPConfig {
     package static var demo: ViCLIPConfig {
         var config = ViCLIPConfig()
-        (config.embeddingWidth, config.imageResolution) = (64, 64)
-        (config.visionLayers, config.visionWidth, config.visionPatchSize) = (3, 128, 16)
-        (config.textWidth, config.textHeads, config.textLayers) = (64, 2, 2)
+        config.embeddingWidth = 64
+        config.imageResolution = 64
+        config.visionLayers = 3
+        config.visionWidth = 128
+        config.visionPatchSize = 16
+        config.textWidth = 64
+        config.textHeads = 2
+        config.textLayers = 2
         return config
     }
 }
@@ -59,11 +77,17 @@ extension RAFTConfig {
     /// pixels.
     package static var demo: RAFTConfig {
         var config = RAFTConfig()
-        (config.stageWidths, config.stageStrides, config.featureWidth) = ([12, 16, 24], [1, 1, 1], 24)
-        (config.hiddenWidth, config.contextWidth) = (24, 16)
-        (config.correlationLevels, config.correlationRadius) = (3, 3)
-        (config.motionCorrelationWidths, config.motionFlowWidths) = ([32, 24], [8, 8])
-        (config.motionWidth, config.headWidth) = (20, 24)
+        config.stageWidths = [12, 16, 24]
+        config.stageStrides = [1, 1, 1]
+        config.featureWidth = 24
+        config.hiddenWidth = 24
+        config.contextWidth = 16
+        config.correlationLevels = 3
+        config.correlationRadius = 3
+        config.motionCorrelationWidths = [32, 24]
+        config.motionFlowWidths = [8, 8]
+        config.motionWidth = 20
+        config.headWidth = 24
         config.longestSide = 64
         // This small network converges at once: on held-out clips, 20 iterations are no more accurate.
         config.iterations = 2
@@ -75,12 +99,15 @@ extension AMTConfig {
     /// Uses two correlation levels. Four would need 128 pixels a side, and the second already covers all of 64.
     package static var demo: AMTConfig {
         var config = AMTConfig()
-        (config.pyramidWidths, config.stageWidths, config.featureWidth) = (
-            [12, 16, 24, 32], [16, 24, 32], 32
-        )
-        (config.correlationLevels, config.sideWidth) = (2, 8)
-        (config.updateCorrelationWidth, config.updateFlowWidth) = (32, 12)
-        (config.updateJointWidth, config.updateWidth) = (32, 40)
+        config.pyramidWidths = [12, 16, 24, 32]
+        config.stageWidths = [16, 24, 32]
+        config.featureWidth = 32
+        config.correlationLevels = 2
+        config.sideWidth = 8
+        config.updateCorrelationWidth = 32
+        config.updateFlowWidth = 12
+        config.updateJointWidth = 32
+        config.updateWidth = 40
         return config
     }
 }
@@ -88,16 +115,30 @@ extension AMTConfig {
 extension GRiTConfig {
     package static var demo: GRiTConfig {
         var config = GRiTConfig()
-        (config.patchSize, config.width, config.depth, config.heads) = (8, 64, 3, 2)
-        (config.positionImageSize, config.imageSize) = (64, 64)
-        (config.windowSize, config.globalBlocks) = (4, [2])
-        (config.pyramidWidth, config.proposalGroups, config.proposalConvolutions) = (32, 8, 2)
-        (config.proposals, config.proposalsPerLevel, config.detectionsPerImage) = (24, 100, 8)
+        config.patchSize = 8
+        config.width = 64
+        config.depth = 3
+        config.heads = 2
+        config.positionImageSize = 64
+        config.imageSize = 64
+        config.windowSize = 4
+        config.globalBlocks = [2]
+        config.pyramidWidth = 32
+        config.proposalGroups = 8
+        config.proposalConvolutions = 2
+        config.proposals = 24
+        config.proposalsPerLevel = 100
+        config.detectionsPerImage = 8
         // Boxes of different names may cover each other: all bubbles, all weeds.
         config.detectionOverlap = 0.9
-        (config.boxWidth, config.textPoolSize) = (128, 4)
-        (config.textWidth, config.textLayers, config.textHeads, config.textInnerWidth) = (64, 2, 2, 128)
-        (config.textPositions, config.maximumTokens) = (64, 6)
+        config.boxWidth = 128
+        config.textPoolSize = 4
+        config.textWidth = 64
+        config.textLayers = 2
+        config.textHeads = 2
+        config.textInnerWidth = 128
+        config.textPositions = 64
+        config.maximumTokens = 6
         return config
     }
 }

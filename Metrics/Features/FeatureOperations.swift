@@ -21,7 +21,10 @@ package struct FeatureOperations: Sendable {
         _ published: @escaping Count
     ) {
         self.onCPU = onCPU
-        (self.published, self.demo, self.isWide, self.spread) = (published, demo, isWide, spread)
+        self.published = published
+        self.demo = demo
+        self.isWide = isWide
+        self.spread = spread
     }
 
     /// Counts the operations of features that need no network, which are the same in the demo.

@@ -40,7 +40,7 @@ package enum FrameSubset: Sendable, Hashable {
 extension FeatureKey {
     /// Returns the key of this feature for parts of a video, packed into one tensor; see `PackedFeatures`.
     package func of(_ subset: FrameSubset) -> FeatureKey {
-        // The ending marks it as one that depends on the frame rate.
+        // An example is `clips_2s/dino_float/by_fps`. The ending `fps` marks a feature that depends on the frame rate.
         FeatureKey(extractor: extractor, preprocessing: "\(subset.name)/\(preprocessing)/by_fps")
     }
 
@@ -86,12 +86,12 @@ package enum PackedFeatures {
     }
 }
 
-/// The frames that one accumulator sees, and the features that it makes of them.
+/// One sequence of frames that a network sees as a video of its own, such as the third clip, and the features made from it.
 struct FramePass {
     let frames: [Int]
     let metadata: VideoMetadata
     var keys: [FeatureKey] = []
-    /// The requested features that it is a part of, each with its position among their parts.
+    /// For each requested feature that this pass contributes to, the number of its part: 2 for the third clip.
     var positions: [FeatureKey: Int] = [:]
 
     /// The passes behind some features of one network. Features that see the same frames share one.

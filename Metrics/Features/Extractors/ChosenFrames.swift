@@ -26,12 +26,13 @@ extension ExtractorRegistration {
 
 /// Keeps n frames spread over the video, and computes the feature from them at the end.
 final class ChosenFramesAccumulator: FeatureAccumulator {
+    /// The number of frames that the video's container states. The frames must be chosen before all are decoded.
     private let announced: Int?
     /// The chosen frames' places in order; a short video repeats its last one.
-    private let chosen: [Int]
+    private let chosenIndices: [Int]
     private let embed: ([RGBImage]) throws -> [FeatureKey: Tensor]
-    private var kept: [Int: RGBImage] = [:]
-    private var seen = 0
+    private var chosenFrames: [Int: RGBImage] = [:]
+    private var frameCount = 0
 
     init(
         _ count: Int, of clip: VideoMetadata,
@@ -39,33 +40,37 @@ final class ChosenFramesAccumulator: FeatureAccumulator {
     ) {
         self.embed = embed
         announced = clip.frames.flatMap { $0 > 0 ? $0 : nil }
-        chosen = announced.map { MiddleFrames.indices(count, of: $0) } ?? []
+        chosenIndices = announced.map { MiddleFrames.indices(count, of: $0) } ?? []
     }
 
     func append(_ frames: [RGBImage]) {
         for frame in frames {
-            if chosen.contains(seen) { kept[seen] = frame }
-            seen += 1
+            if chosenIndices.contains(frameCount) { chosenFrames[frameCount] = frame }
+            frameCount += 1
         }
     }
 
     func finish() throws -> [FeatureKey: Tensor] {
-        guard seen == announced else { throw UnexpectedFrameCount(announced: announced, found: seen) }
-        return try embed(chosen.compactMap { kept[$0] })
+        guard frameCount == announced else {
+            throw UnexpectedFrameCount(announced: announced, found: frameCount)
+        }
+        return try embed(chosenIndices.compactMap { chosenFrames[$0] })
     }
 }
 
-/// Selects n frames: the middle one of each of n equal parts of a video.
+/// Selects n frames: the middle one of each of n equal parts of a video. Four of 16 frames are 1, 5, 9 and 13.
 ///
-/// With m = min(n, F) and cuts e_k = ⌊k F / m⌋: frame ⌊(e_k + e_{k+1} - 1) / 2⌋ of every stretch; shorter videos
-/// repeat the last index until there are n.
+/// For a video of F frames, with m = min(n, F), the parts begin at e_k = ⌊k F / m⌋, and frame ⌊(e_k + e_{k+1} - 1) / 2⌋ is
+/// taken from each. A shorter video repeats its last index until there are n.
+///
 /// Source: VBench, “middle” sampling of its video reader.
 package enum MiddleFrames {
     package static func indices(_ count: Int, of frames: Int) -> [Int] {
         precondition(frames > 0 && count > 0, "\(count) of \(frames) frames")
         let stretches = min(count, frames)
-        let cuts = (0...stretches).map { (cut: Int) -> Int in cut * frames / stretches }
-        let middle = zip(cuts, cuts.dropFirst()).map { (start: Int, end: Int) -> Int in (start + end - 1) / 2
+        let boundaries = (0...stretches).map { (index: Int) -> Int in index * frames / stretches }
+        let middle = zip(boundaries, boundaries.dropFirst()).map { (start: Int, end: Int) -> Int in
+            (start + end - 1) / 2
         }
         return middle + [Int](repeating: middle[stretches - 1], count: count - stretches)
     }

@@ -75,7 +75,7 @@ extension ExtractorRegistration {
 /// Runs GRiT once for each distinct image, however many features and clips of a video read it.
 private struct DetectionFeatures: VideoScopedExtractor {
     /// Detections by the hash of their image.
-    final class Memo: Sendable {
+    final class DetectionCache: Sendable {
         let found = Mutex<[String: [DetectedObject]]>([:])
         let captioned = Mutex<[String: [DetectedObject]]>([:])
     }
@@ -84,24 +84,24 @@ private struct DetectionFeatures: VideoScopedExtractor {
     /// The demo network knows names only. `ColorWords.caption` stands in for its captions.
     let writesCaptions: Bool
     let onForward: ExtractorRegistration.OnForward
-    var shared: Memo?
+    var cacheOfVideo: DetectionCache?
 
     func forOneVideo() -> any FeatureExtractor {
         var scoped = self
-        scoped.shared = Memo()
+        scoped.cacheOfVideo = DetectionCache()
         return scoped
     }
 
     func begin(_ keys: [FeatureKey], of clip: VideoMetadata) -> any FeatureAccumulator {
-        let memo = shared ?? Memo()
+        let cache = cacheOfVideo ?? DetectionCache()
         return ChosenFramesAccumulator(FeatureText.frames, of: clip) { frames in
             var features: [FeatureKey: Tensor] = [:]
             // Captions come first: unless the frames are resized, their detections serve the other features, too.
             if keys.contains(.gritCaptions) {
-                features[.gritCaptions] = FrameDetection.encode(try captions(of: frames, memo))
+                features[.gritCaptions] = FrameDetection.encode(try captions(of: frames, cache))
             }
             guard keys != [.gritCaptions] else { return features }
-            let found = try detect(frames, withCaptions: false, memo)
+            let found = try detect(frames, withCaptions: false, cache)
             if keys.contains(.gritObjects) {
                 features[.gritObjects] = FeatureText.encode(
                     found.map { Set($0.map(\.text)).sorted().joined(separator: "\n") })
@@ -113,12 +113,12 @@ private struct DetectionFeatures: VideoScopedExtractor {
         }
     }
 
-    private func captions(of frames: [RGBImage], _ memo: Memo) throws -> [[FrameDetection]] {
+    private func captions(of frames: [RGBImage], _ cache: DetectionCache) throws -> [[FrameDetection]] {
         let resized = frames.map { frame in
             let size = ObjectDetector.inputSize(width: frame.width, height: frame.height)
             return frame.scaledByOpenCV(width: size.width, height: size.height)
         }
-        return zip(try detect(resized, withCaptions: writesCaptions, memo), resized).map { objects, frame in
+        return zip(try detect(resized, withCaptions: writesCaptions, cache), resized).map { objects, frame in
             objects.map { object in
                 var detection = FrameDetection(object)
                 detection.caption = object.caption ?? ColorWords.caption(for: detection, in: frame)
@@ -127,17 +127,18 @@ private struct DetectionFeatures: VideoScopedExtractor {
         }
     }
 
-    private func detect(_ frames: [RGBImage], withCaptions: Bool, _ memo: Memo) throws -> [[DetectedObject]] {
+    private func detect(_ frames: [RGBImage], withCaptions: Bool, _ cache: DetectionCache) throws
+        -> [[DetectedObject]]
+    {
         let hashes = frames.map { "\($0.width)x\($0.height) \(SHA256.hex(of: $0.pixels))" }
-        var known = withCaptions ? memo.captioned.withLock { $0 } : memo.found.withLock { $0 }
+        var known = withCaptions ? cache.captioned.withLock { $0 } : cache.found.withLock { $0 }
         let missing = frames.indices.filter { known[hashes[$0]] == nil }.uniqued { hashes[$0] }
         onForward(missing.count)
-        for (index, objects) in zip(
-            missing, try detector.detect(missing.map { frames[$0] }, withCaptions: withCaptions))
-        {
+        let detections = try detector.detect(missing.map { frames[$0] }, withCaptions: withCaptions)
+        for (index, objects) in zip(missing, detections) {
             known[hashes[index]] = objects
-            memo.found.withLock { $0[hashes[index]] = objects }
-            if withCaptions { memo.captioned.withLock { $0[hashes[index]] = objects } }
+            cache.found.withLock { $0[hashes[index]] = objects }
+            if withCaptions { cache.captioned.withLock { $0[hashes[index]] = objects } }
         }
         return hashes.compactMap { known[$0] }
     }

@@ -32,7 +32,8 @@ extension ExtractorRegistration {
         operations: .frames(8.7e9),
         published: CLIPConfig(), demo: .demo
     ) { config, weights, _, onForward in
-        let (network, tokenizer) = (try CLIP.load(config, from: weights), Shared<CLIPTokenizer>())
+        let network = try CLIP.load(config, from: weights)
+        let tokenizer = Shared<CLIPTokenizer>()
         let preparations: KeyValuePairs<FeatureKey, Preprocessing> = [
             .clipVBenchFloat: .vbenchFloat(side: config.imageResolution),
             .clipOpenAIPIL: .openAIPIL(side: config.imageResolution),
@@ -48,12 +49,12 @@ extension ExtractorRegistration {
                 var rows: [FeatureKey: [Int]] = [:]
                 let wanted = preparations.filter { keys.contains($0.key) }
                 let prepared = Parallel.map(frames.count) { index in wanted.map { $0.value(frames[index]) } }
-                for versions in prepared {
+                for inputsOfFrame in prepared {
                     let first = inputs.count
-                    for (key, input) in zip(wanted.map(\.key), versions) {
-                        let same = (first..<inputs.count).first { areEqual(inputs[$0], input) }
-                        rows[key, default: []].append(same ?? inputs.count)
-                        if same == nil { inputs.append(input) }
+                    for (key, input) in zip(wanted.map(\.key), inputsOfFrame) {
+                        let identicalRow = (first..<inputs.count).first { areEqual(inputs[$0], input) }
+                        rows[key, default: []].append(identicalRow ?? inputs.count)
+                        if identicalRow == nil { inputs.append(input) }
                     }
                 }
                 onForward(inputs.count)
@@ -72,14 +73,16 @@ extension ExtractorRegistration {
 
     static let dino = ExtractorRegistration(
         DINO.name, frames: [.dinoFloat, .dinoI2VFrame, .dinoI2VImage],
-        // The shorter side has one length; VBench-I2V cuts a square out.
+        // `dinoFloat` keeps the frame's shape, so its cost grows with the aspect ratio. The other features crop a square.
         operations: FeatureOperations { clip, keys in
             let sides = [Double(clip.width), Double(clip.height)].sorted()
-            return clip.length * 33e9
-                * keys.reduce(0) { $0 + ($1 == .dinoFloat ? sides[1] / max(1, sides[0]) : 1) }
+            let aspectRatio = sides[1] / max(1, sides[0])
+            let squaresPerFrame = keys.reduce(0.0) { sum, key in sum + (key == .dinoFloat ? aspectRatio : 1) }
+            return clip.length * 33e9 * squaresPerFrame
         }, published: DINOConfig(), demo: .demo
     ) { config, weights, _, onForward in
-        let (network, side) = (try DINO.load(config, from: weights), config.imageSize)
+        let network = try DINO.load(config, from: weights)
+        let side = config.imageSize
         return NetworkFeatures(
             [
                 .dinoFloat: .dinoFloat(side: side), .dinoI2VFrame: .i2vDinoFrame(side: side),
@@ -92,7 +95,8 @@ extension ExtractorRegistration {
         .inceptionPool3, .inceptionLogits, .inceptionPyTorchFID, .inceptionCleanFID,
     ]
 
-    /// The FID Inception: pool3 for each way of preparing frames, and logits of the first one's forward.
+    /// Extracts the features of FID's Inception v3: the layer pool3 for each of three preprocessings. The logits come from
+    /// the same forward pass as the first of them.
     static let inception = ExtractorRegistration(
         InceptionV3.name, frames: inceptionKeys, work: 300,
         // Logits come from the forward of other features.
@@ -110,10 +114,10 @@ extension ExtractorRegistration {
         return NetworkFeatures { keys, _ in
             BatchedAccumulator(keys) { frames in
                 var features: [FeatureKey: Tensor] = [:]
-                for (made, prepare) in preparations where made.contains(where: keys.contains) {
+                for (outputKeys, prepare) in preparations where outputKeys.contains(where: keys.contains) {
                     onForward(frames.count)
                     let output = try network(prepare(frames))
-                    for (key, tensor) in zip(made, [output.pool3, output.unbiasedLogits])
+                    for (key, tensor) in zip(outputKeys, [output.pool3, output.unbiasedLogits])
                     where keys.contains(key) {
                         features[key] = tensor
                     }
@@ -121,96 +125,5 @@ extension ExtractorRegistration {
                 return features
             }
         }
-    }
-}
-
-/// Checks that all frames of a video have the same size.
-struct FrameSize {
-    private(set) var size: (width: Int, height: Int)?
-
-    /// - Throws: `MetricError.unsuitableFrames` for a frame of another size than the first.
-    mutating func check(_ frame: RGBImage) throws {
-        let (width, height) = size ?? (frame.width, frame.height)
-        guard (width, height) == (frame.width, frame.height) else {
-            throw MetricError.unsuitableFrames(
-                expected: "frames of one size", found: "\(width)×\(height) and \(frame.width)×\(frame.height)"
-            )
-        }
-        size = (width, height)
-    }
-}
-
-/// Gathers frames until a batch is full and embeds them together.
-///
-/// Batches are cut from the video's start whatever the pieces in which its frames arrive.
-final class BatchedAccumulator: FeatureAccumulator {
-    /// Frames of one forward: enough to keep the matrix products busy, few enough to stay in the caches.
-    private static let batch = 16
-    /// Frames whose long side is more than this many times the short one would become inputs of absurd size.
-    private static let largestAspect = 16
-
-    private let embed: ([RGBImage]) throws -> [FeatureKey: Tensor]
-    private let keys: [FeatureKey]
-    private var waiting: [RGBImage] = []
-    private var size = FrameSize()
-    private var parts: [FeatureKey: [Tensor]] = [:]
-
-    /// - Parameter embed: features of up to `batch` frames, `[frames, D]` for every key.
-    init(_ keys: [FeatureKey], embed: @escaping ([RGBImage]) throws -> [FeatureKey: Tensor]) {
-        (self.keys, self.embed) = (keys, embed)
-    }
-
-    func append(_ frames: [RGBImage]) throws {
-        for frame in frames {
-            try size.check(frame)
-            let (short, long) = (min(frame.width, frame.height), max(frame.width, frame.height))
-            guard short > 0, long <= short * Self.largestAspect else {
-                throw MetricError.unsuitableFrames(
-                    expected: "a long side of at most \(Self.largestAspect) times the short one",
-                    found: "\(frame.width)×\(frame.height)")
-            }
-            waiting.append(frame)
-            if waiting.count == Self.batch { try flush() }
-        }
-    }
-
-    func finish() throws -> [FeatureKey: Tensor] {
-        if !waiting.isEmpty { try flush() }
-        return Dictionary(
-            uniqueKeysWithValues: keys.map { key in
-                (key, parts[key].map { Tensor.stacked($0) } ?? Tensor([0, 0]))
-            })
-    }
-
-    private func flush() throws {
-        for (key, features) in try embed(waiting) { parts[key, default: []].append(features) }
-        waiting.removeAll(keepingCapacity: true)
-    }
-}
-
-/// Keeps the first n frames and makes the feature from them.
-final class LeadingFramesAccumulator: FeatureAccumulator {
-    private let count: Int
-    private let network: String
-    private let embed: ([RGBImage]) throws -> [FeatureKey: Tensor]
-    private var size = FrameSize()
-    private var kept: [RGBImage] = []
-    private var seen = 0
-
-    init(_ count: Int, for network: String, embed: @escaping ([RGBImage]) throws -> [FeatureKey: Tensor]) {
-        (self.count, self.network, self.embed) = (count, network, embed)
-    }
-
-    func append(_ frames: [RGBImage]) throws {
-        for frame in frames { try size.check(frame) }
-        kept += frames.prefix(count - kept.count)
-        seen += frames.count
-    }
-
-    func finish() throws -> [FeatureKey: Tensor] {
-        guard seen >= count else {
-            throw MetricError.tooShort(network: network, needed: count, found: seen)
-        }
-        return try embed(kept)
     }
 }

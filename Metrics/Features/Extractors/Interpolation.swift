@@ -8,7 +8,9 @@ extension ExtractorRegistration {
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
         operations: FeatureOperations(isWide: false, demo: nil) { clip, _ in
-            max(1, ((clip.length - 1) / 2).rounded(.down)) * (0.5e9 + (7.7e9 + 0.4e9 * clip.area) * clip.area)
+            let interpolations = max(1, ((clip.length - 1) / 2).rounded(.down))
+            let operationsEach = 0.5e9 + (7.7e9 + 0.4e9 * clip.area) * clip.area
+            return interpolations * operationsEach
         },
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
@@ -28,7 +30,8 @@ extension ExtractorRegistration {
     }
 }
 
-/// Collects triples of two even frames and the odd frame between them, and interpolates them in small batches.
+/// Interpolates frame 1 from frames 0 and 2, frame 3 from frames 2 and 4, and so on, and keeps the mean absolute error of
+/// each. A *pair* is the two even frames of one interpolation. Pairs go through the network in small batches.
 private final class MidpointAccumulator: FeatureAccumulator {
     private let network: AMT
     /// The graph that maps the pixels of three frames to the error of the interpolation.
@@ -43,7 +46,8 @@ private final class MidpointAccumulator: FeatureAccumulator {
 
     /// - Parameter onForward: called with the number of pairs of every forward.
     init(_ network: AMT, _ graph: DeviceGraph, _ onForward: @escaping (Int) -> Void) {
-        (self.network, self.onForward) = (network, onForward)
+        self.network = network
+        self.onForward = onForward
         self.graph = graph
     }
 
@@ -79,11 +83,12 @@ private final class MidpointAccumulator: FeatureAccumulator {
                 expected: "padded sides of at least \(network.config.smallestSide) pixels for AMT-S",
                 found: "\(width)×\(height)")
         }
-        // A smaller last batch would need a graph of its own.
+        // A GPU compiles a graph for each batch size, so a smaller last batch is padded with copies of its first pair.
         let fillers = DeviceGraph.isActive ? Self.pairs(ofPixels: width * height) - waiting.count : 0
         let batch = waiting + Array(repeating: waiting[0], count: fillers)
         let inputs = [batch.map(\.first), batch.map(\.second), batch.map(\.middle)].map(\.graphInput)
-        // A static video has hardly any errors, so differences count relative to at least 1 of 255 in every value of a row.
+        // This sets the tolerance for checking a GPU's results against the CPU's. The errors of a static video are almost
+        // zero, so a relative difference is measured against at least one pixel level (1 of 255) for each value of a row.
         let comparison = CPUComparison(lastOf: waiting.count) { outputs in
             [.init(device: outputs[0].device, cpu: outputs[0].cpu, leastScale: Double(3 * width))]
         }

@@ -9,13 +9,15 @@ extension ExtractorRegistration {
     static let raft = ExtractorRegistration(
         RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic, .raftStillness],
         operations: FeatureOperations(
-            spread: {
-                $0.contains { $0.whole == nil } ? 1...1 : $0 == [.raftMotion8] ? 0.5...1.5 : 0.3...1.7
+            spread: { keys in
+                // The cost of a feature that can stop early depends on the video's content.
+                if keys.contains(where: { $0.whole == nil }) { return 1...1 }
+                return keys == [.raftMotion8] ? 0.5...1.5 : 0.3...1.7
             },
-            demo: { pairs($1, of: $0) * 0.68e9 * min(1, 16 * $0.area) }
-        ) {
+            demo: { clip, keys in pairs(keys, of: clip) * 0.68e9 * min(1, 16 * clip.area) }
+        ) { clip, keys in
             // Every position in one frame is compared with every position in the other.
-            pairs($1, of: $0) * 65e9 * pow($0.area, 1.06)
+            pairs(keys, of: clip) * 65e9 * pow(clip.area, 1.06)
         }, published: RAFTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try RAFT.load(config, from: weights)
@@ -36,11 +38,19 @@ extension ExtractorRegistration {
         let thinned = clip.length / Double(DynamicDegree.interval(framesPerSecond: clip.framesPerSecond))
         // A quarter of the pairs can show that a video moves, but it takes three quarters to show that it does not. Of
         // published models' videos, 4 to 64 % move.
-        let moving = keys.contains(.raftFlow8) ? thinned - 1 : keys.contains(.raftMotion8) ? thinned / 2 : 0
+        var motionPairs = 0.0
+        if keys.contains(.raftFlow8) {
+            motionPairs = thinned - 1
+        } else if keys.contains(.raftMotion8) {
+            motionPairs = thinned / 2
+        }
         // An eighth of all pairs can show that a video is not static.
-        let still =
-            (clip.length + 1) * (keys.contains(.raftStatic) ? 1 : keys.contains(.raftStillness) ? 0.58 : 0)
-        return max(1, thinned < clip.length ? moving + still : max(moving, still))
+        let staticFraction: Double =
+            if keys.contains(.raftStatic) { 1 } else if keys.contains(.raftStillness) { 0.58 } else { 0 }
+        let staticPairs = (clip.length + 1) * staticFraction
+        // If no frames are skipped, both kinds of feature use the same pairs.
+        let skipsFrames = thinned < clip.length
+        return max(1, skipsFrames ? motionPairs + staticPairs : max(motionPairs, staticPairs))
     }
 }
 
@@ -54,10 +64,13 @@ extension RAFTConfig {
     }
 }
 
-/// Computes the optical flow between neighbouring frames, between frames thinned to about 8 a second, and between a video's
-/// ends.
+/// Computes the statistics of optical flow for pairs of frames, while a video is decoded.
 ///
-/// Each frame is encoded once for every sequence that it is part of; pairs go through the network a few at a time.
+/// - The features of dynamic degree use *thinned* frames, about 8 a second: frames 0, 3, 6, … of a video at 24 fps.
+/// - The features that detect static videos use all consecutive frames, and then the first and the last frame.
+///
+/// A feature that is only the beginning of a larger one (`FeatureKey.whole`) stops as soon as its pairs decide whether the
+/// video moves. Each frame is encoded once for every sequence that it is part of.
 private final class FlowAccumulator: FeatureAccumulator {
     private let network: RAFT
     private let graphs: FlowGraphs
@@ -82,7 +95,9 @@ private final class FlowAccumulator: FeatureAccumulator {
         _ onForward: @escaping (Int) -> Void
     ) {
         self.graphs = graphs
-        (self.keys, self.network, self.onForward) = (keys, network, onForward)
+        self.keys = keys
+        self.network = network
+        self.onForward = onForward
         interval = DynamicDegree.interval(framesPerSecond: clip.framesPerSecond)
         announced = clip.frames
         for step in Set(keys.map(step)) { sequences[step] = FlowSequence(network, graphs, onForward) }
@@ -94,7 +109,7 @@ private final class FlowAccumulator: FeatureAccumulator {
     private func step(of key: FeatureKey) -> Int { isThinned(key) ? interval : 1 }
 
     /// Returns the least number of pairs that a feature still needs in a video of `frames` frames, or `.max` if it needs all.
-    private func openPairs(of key: FeatureKey, frames: Int?) -> Int {
+    private func pairsStillNeeded(of key: FeatureKey, frames: Int?) -> Int {
         guard key.whole != nil, let frames else { return .max }
         guard let (width, height) = size.size, let pairs = sequences[step(of: key)]?.statistics else {
             return 0
@@ -112,13 +127,16 @@ private final class FlowAccumulator: FeatureAccumulator {
     func append(_ frames: [RGBImage]) throws {
         for frame in frames {
             try size.check(frame)
-            (first, last) = (first ?? frame, frame)
-            lazy var small = resized(frame)
+            first = first ?? frame
+            last = frame
+            lazy var resizedFrame = resized(frame)
             for (step, sequence) in sequences where seen % step == 0 {
-                let open = keys.filter { self.step(of: $0) == step }.map {
-                    openPairs(of: $0, frames: announced)
+                let neededByFeature = keys.filter { self.step(of: $0) == step }.map {
+                    pairsStillNeeded(of: $0, frames: announced)
                 }
-                if let wanted = open.max(), wanted > 0 { try sequence.append(small, wanted: wanted) }
+                if let wanted = neededByFeature.max(), wanted > 0 {
+                    try sequence.append(resizedFrame, wanted: wanted)
+                }
             }
             seen += 1
         }
@@ -129,15 +147,15 @@ private final class FlowAccumulator: FeatureAccumulator {
         for sequence in sequences.values { try sequence.flush() }
         return try keys.reduce(into: [:]) { features, key in
             let pairs = sequences[step(of: key)]?.statistics ?? []
-            let isSettled = openPairs(of: key, frames: seen) == 0
-            guard isSettled || pairs.count >= DynamicDegree.thinned(seen, interval: step(of: key)) - 1 else {
+            let isDecided = pairsStillNeeded(of: key, frames: seen) == 0
+            guard isDecided || pairs.count >= DynamicDegree.thinned(seen, interval: step(of: key)) - 1 else {
                 throw UnexpectedFrameCount(announced: announced, found: seen)
             }
             if isThinned(key) {
                 features[key] = Tensor(
                     [pairs.count, 2], pairs.flatMap { [$0.top5 * scale, $0.mean * scale] })
             } else {
-                let all = try pairs + (isSettled ? [] : endToEnd())
+                let all = try pairs + (isDecided ? [] : endToEnd())
                 features[key] = Tensor([all.count, 1], all.map { $0.top2 * scale })
             }
         }
@@ -170,9 +188,11 @@ private final class FlowGraphs: Sendable {
         weak var checker: (any AnyObject & Sendable)?
     }
 
-    /// Lets a new checker compare the device with the CPU on a moving texture of the video's size.
+    /// Runs one artificial pair, a moving texture of the video's size, once for each checker. A *checker* verifies a GPU's
+    /// first results against the CPU's.
     ///
-    /// A real pair may have no true flow. For black frames, noise or a cut, TF32's rounding alone changed the results by up to 36 %.
+    /// The video's own first pair would be a poor test, because it may have no true flow. For black frames, noise or a scene
+    /// cut, TF32's rounding alone changed the results by up to 36 %.
     func checkDevice(_ network: RAFT, like frame: RGBImage) throws {
         guard DeviceGraph.isActive,
             let checker = Compute.current.device.checker as? any AnyObject & DeviceChecking
@@ -220,12 +240,14 @@ private final class FlowSequence {
     /// - Parameter onForward: called with the number of pairs of every forward.
     init(_ network: RAFT, _ graphs: FlowGraphs, _ onForward: @escaping (Int) -> Void) {
         self.graphs = graphs
-        (self.network, self.onForward) = (network, onForward)
+        self.network = network
+        self.onForward = onForward
     }
 
     /// - Parameter wanted: the number of pairs after which the caller checks again whether it needs more.
     func append(_ frame: RGBImage, wanted: Int? = nil) throws {
-        let (least, unit) = (network.config.smallestSide, network.config.downsampling)
+        let least = network.config.smallestSide
+        let unit = network.config.downsampling
         // Padding to a multiple of n raises a side of least - (n - 1) pixels to the minimum.
         guard min(frame.width, frame.height) > least - unit else {
             throw MetricError.tooSmall(
@@ -237,11 +259,13 @@ private final class FlowSequence {
             return try begin(with: frame)
         }
         waiting.append(frame)
-        // Frames that are encoded together; a pyramid of correlations takes 4/3 of its finest level.
+        // RAFT correlates every cell of one frame with every cell of the other, at 4 bytes each. The coarser levels of its
+        // pyramid add a third.
         let cells = ((frame.width + unit - 1) / unit) * ((frame.height + unit - 1) / unit)
-        let fitting = max(1, min(8, Self.correlationBytes / (cells * cells * 16 / 3)))
+        let bytesPerPair = cells * cells * 16 / 3
+        let pairsThatFit = max(1, min(8, Self.correlationBytes / bytesPerPair))
         // A device prepares the network anew for every size of a batch, which takes longer than many pairs.
-        let batch = DeviceGraph.isActive ? 1 : fitting
+        let batch = DeviceGraph.isActive ? 1 : pairsThatFit
         if waiting.count == batch || waiting.count == wanted { try flush() }
     }
 
