@@ -46,21 +46,25 @@ class Timing:
     gibibytes: float
 
 
-def write_scaled(source: Path, target: Path, size: str) -> None:
+def write_scaled(source: Path, target: Path, size: str, *, mirrored: bool) -> None:
     width, height = map(int, size.split("x"))
     target.parent.mkdir(parents=True, exist_ok=True)
     with av.open(str(source)) as reader, av.open(str(target), "w") as writer:
         stream = writer.add_stream("libx264", rate=RATES[size], width=width, height=height, options={"crf": "18"})
         for frame in islice(reader.decode(video=0), FRAMES):
-            scaled = av.VideoFrame.from_ndarray(frame.to_ndarray(width=width, height=height, format="rgb24"), format="rgb24")
-            writer.mux(stream.encode(scaled))
+            pixels = frame.to_ndarray(width=width, height=height, format="rgb24")
+            if mirrored:
+                pixels = pixels[:, ::-1].copy()
+            writer.mux(stream.encode(av.VideoFrame.from_ndarray(pixels, format="rgb24")))
         writer.mux(stream.encode())
 
 
 def make_job(folder: Path, sources: list[Path], size: str, count: int) -> None:
+    """Mirrors the references, because i2vbench would compute the features of a file that is on both sides only once."""
     for number, source in enumerate(islice(cycle(sources), 2 * count)):
-        name = f"videos/video{number}.mp4" if number < count else f"references/real{number}.mp4"
-        write_scaled(source, folder / name, size)
+        is_reference = number >= count
+        name = f"references/real{number}.mp4" if is_reference else f"videos/video{number}.mp4"
+        write_scaled(source, folder / name, size, mirrored=is_reference)
 
 
 def timed(command: list[object], environment: dict[str, str]) -> Timing:

@@ -56,7 +56,7 @@ NETWORKS = {
     "raft": Network("raft-things.pth", raft.RAFT, lambda module, *pair: module(*pair, every=False)[1], raft.scaled),
     "i3d": Network("i3d_pretrained_400.pt", i3d.I3D),
     "inception": Network("pt_inception-2015-12-05-6726825d.pth", inception.Inception),
-    "c3d": Network("c3d_ucf101.pth", c3d.C3D),
+    "c3d": Network("c3d_ucf101.pt", c3d.C3D),
 }
 
 
