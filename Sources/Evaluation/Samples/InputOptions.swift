@@ -41,7 +41,8 @@ public struct InputOptions: Sendable, Hashable {
     package var references: [String] = []
     /// Whether videos will be generated from the prompts, so that missing ones are a mistake.
     package var needsPrompts = false
-    /// Whether rows are matched with finished videos, which record the evidence for each link.
+    /// Whether the samples are finished videos, which take all columns of their row (image, reference, category) and not only its
+    /// prompt. They also record how the row was found.
     var takesWholeRows = false
     /// Whether first frames will be compared, so that images whose names fit no video are not an error yet.
     package var checksFrames = false
@@ -74,8 +75,8 @@ public struct InputOptions: Sendable, Hashable {
         return options
     }
 
-    /// Whether `--exclude` names a list or table itself. The manifest of an excluded folder is still read, so that the other samples
-    /// keep their ids.
+    /// Whether `--exclude` names a list or table itself. The manifest of an excluded folder is still read, so that the other
+    /// samples keep their ids.
     func excludes(text path: String, below root: String) -> Bool {
         let patterns = exclude.filter { Self.namesTexts($0) && $0.fileEnding == path.fileEnding }
         return !patterns.isEmpty && patterns.contains(where: SelectedPath(path, below: root).matches)

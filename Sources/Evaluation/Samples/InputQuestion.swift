@@ -2,7 +2,12 @@ import Records
 
 /// An ambiguity in the user's files that only the user can resolve, with the command-line options that would resolve it.
 ///
-/// The code that finds the problem proposes the answers. The code that began to read tries them, so only those that work are printed.
+/// A question is thrown as an error; nothing is asked interactively. It is printed like this:
+/// `m1/first.png, m1/last.png may belong to one sample`
+/// `if first.png is the input, add --include 'first' (20 samples, 20 prompts, such as “…”)`
+///
+/// The code that finds the problem proposes the answers. The outermost reader catches the error and calls `tried`, which reads
+/// the files again with each answer. Only the answers that work are printed, with their outcome in brackets.
 package struct InputQuestion: Sendable, Equatable {
     /// One change to the user's command.
     package enum Change: Sendable, Hashable {

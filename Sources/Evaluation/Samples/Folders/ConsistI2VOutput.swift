@@ -86,7 +86,7 @@ extension FolderScan {
     /// Gives the videos of ConsistI2V's script their prompts and input images, and leaves out its contact sheets.
     mutating func readConsistI2VOutputs() {
         let byFolder = samples.indices.grouped { samples[$0].video?.parentFolder }
-        var sheets: Set<String> = []
+        var videoFolders: Set<String> = []
         for indices in byFolder {
             guard let folder = samples[indices[0]].video?.parentFolder,
                 folder.standardizedPath.fileName == ConsistI2VOutput.videoFolder
@@ -97,12 +97,13 @@ extension FolderScan {
             else {
                 continue
             }
-            sheets.insert(folder)
+            videoFolders.insert(folder)
             used.insert(tree.relative(folder.parentFolder + "/" + ConsistI2VOutput.configurationName))
         }
-        guard !sheets.isEmpty else { return }
+        guard !videoFolders.isEmpty else { return }
+        /// Whether a video is the contact sheet `sample.mp4` next to a folder `sample`.
         func isSheet(_ sample: Sample) -> Bool {
-            sample.video.map { sheets.contains($0.withoutEnding) } ?? false
+            sample.video.map { videoFolders.contains($0.withoutEnding) } ?? false
         }
         for sheet in samples.filter(isSheet).compactMap(\.video) {
             counts.leaveOut(tree.relative(sheet), .preview)

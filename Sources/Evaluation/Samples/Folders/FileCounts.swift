@@ -2,6 +2,9 @@ import Files
 import Media
 
 /// Counts the files that were found, used and skipped, with the reasons and notes that the user is shown.
+///
+/// A scan calls `see`, `leaveOut` and `note` as it goes. The result is a line such as `42 files seen, 40 videos used, 2 skipped:
+/// …` and a list of notes, which are stored with the run.
 package struct FileCounts: Sendable, Hashable, Codable {
     /// Why a file is not used.
     package enum Reason: String, Sendable, Hashable, Codable {
@@ -148,11 +151,13 @@ package struct FileCounts: Sendable, Hashable, Codable {
             let isDerived = FolderKind.derived.holds(path) || derived.contains(path.withoutEnding)
             switch FileKind(path: path) {
             case .video:
-                let isReal = FolderKind.real.holds(path)
-                leaveOut(
-                    path,
-                    FolderKind.preview.holds(path)
-                        ? .preview : isDerived ? .derived : isReal ? .real : .unlisted)
+                if FolderKind.preview.holds(path) {
+                    leaveOut(path, .preview)
+                } else if isDerived {
+                    leaveOut(path, .derived)
+                } else {
+                    leaveOut(path, FolderKind.real.holds(path) ? .real : .unlisted)
+                }
             case .image: leaveOut(path, .picture)
             case .text: leaveOut(path, .text)
             case .other: leaveOut(path, .other)
@@ -218,8 +223,8 @@ package struct FileCounts: Sendable, Hashable, Codable {
 
     /// Adds one note on how the prompts of all models were matched, and one for their images.
     mutating func describeMatches() {
-        for alike in matches.grouped(by: { [$0.use.rawValue, $0.argument] }) {
-            if let text = MatchReport.text(of: alike) { explain(text) }
+        for reports in matches.grouped(by: { [$0.use.rawValue, $0.argument] }) {
+            if let text = MatchReport.text(of: reports) { explain(text) }
         }
         matches = []
     }
@@ -228,9 +233,10 @@ package struct FileCounts: Sendable, Hashable, Codable {
     package mutating func select(_ count: Int) { deselected = samples - count }
 
     mutating func add(_ other: FileCounts) {
-        (seen, samples) = (seen + other.seen, samples + other.samples)
+        seen += other.seen
+        samples += other.samples
         for group in other.leftOut { leaveOut(group) }
-        for theirs in other.typedNotes { note(theirs) }
+        for otherNote in other.typedNotes { note(otherNote) }
         for text in other.explanations { explain(text) }
         matches += other.matches
     }

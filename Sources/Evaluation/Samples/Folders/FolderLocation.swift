@@ -2,6 +2,9 @@ import Files
 import Records
 
 /// The folders around a sample, which give it its category unless a column states one.
+///
+/// For example, `train/boats/sea.png` has the category `boats`. In `boats/clip1/0.png` and `boats/clip2/0.png`, each sample has a
+/// folder of its own, so the category is the folder above it, again `boats`.
 struct FolderLocation: Sendable {
     /// The folders below the root, outermost first, without generic names such as `train` or `videos`.
     private(set) var folders: [String]
@@ -55,15 +58,16 @@ struct FolderLocation: Sendable {
         dropCommonInnerFolders(of: &locations)
 
         let selected = SampleFolders(zip(indices, locations).map { isSelected?[$0] == false ? nil : $1 })
-        let areOwn =
+        let haveOwnFolders =
             selected.haveOneFileEach
             && (selected.looksLikeSamples || SampleFolders(locations).looksLikeSamples
                 || FramePairs(locations.map(\.path))?.haveOwnFolders == true)
         // In `fast/clip1/0.mp4`, the innermost folder names the sample, too.
-        if areOwn || locations.count > 1 && Set(locations.map(\.name)).count == 1 {
+        let haveOneName = locations.count > 1 && Set(locations.map(\.name)).count == 1
+        if haveOwnFolders || haveOneName {
             for (index, location) in locations.enumerated() {
                 let isDirectlyInside = location.folders.count == 1 && depths[index] == 1
-                guard location.folders.count > 1 || areOwn && isDirectlyInside else { continue }
+                guard location.folders.count > 1 || haveOwnFolders && isDirectlyInside else { continue }
                 locations[index].folders.removeLast()
                 locations[index].fallback = nil
             }

@@ -7,6 +7,17 @@ import Media
 ///
 /// Where there is a manifest, it names the samples. Elsewhere, every video (or input image) is a sample. Its id is its path,
 /// its category is its folder, and its prompt and input image come from the files next to it.
+///
+/// A manifest is a table such as `manifest.csv` that lists files. Without one, `boats/sea.mp4`, `boats/sea.png` and
+/// `boats/sea.txt` become the sample `boats/sea` in the category `boats`, with that image and the text as its prompt.
+///
+/// The initialiser does all the work, in this order:
+/// 1. It reads the manifests, and makes samples of the files in the folders that no manifest covers.
+/// 2. It assigns categories, and removes what the user's pattern, `--include` or `--exclude` does not select.
+/// 3. It removes duplicate videos.
+/// 4. It reads prompts from caption files and lists.
+///
+/// Where files can be read in two ways, it throws a question (`InputQuestion`): an error that lists the options for each way.
 package struct FolderScan {
     package enum Purpose: Sendable {
         /// The inputs of a test set. An image can be a sample.
@@ -44,8 +55,8 @@ package struct FolderScan {
         root given: String, purpose: Purpose, options: InputOptions = InputOptions(),
         listing: (FileTree) -> ListedFiles = { _ in ListedFiles() }
     ) throws {
-        let written = purpose == .inputs ? FieldPattern(testSet: given) : nil
-        let root = written?.root ?? given
+        let userPattern = purpose == .inputs ? FieldPattern(testSet: given) : nil
+        let root = userPattern?.root ?? given
         self.purpose = purpose
         self.options = options
         guard !ResultsLocation.holdsResults(root) else {
@@ -57,15 +68,15 @@ package struct FolderScan {
         tree = try FileTree.listing(root)
         ReadingCache.countScan(of: tree)
         counts = FileCounts(noun: purpose == .inputs ? "sample" : "video")
-        if let written { pattern = try InputPattern(written, in: tree, &counts) }
+        if let userPattern { pattern = try InputPattern(userPattern, in: tree, &counts) }
         listed = listing(tree)
         // Texts may name the samples, or hold their prompts.
         let hasTexts = !tree.files.allSatisfy { FileKind(path: $0).isMedia }
-        let (free, issues) = try hasTexts ? addManifests() : (tree.folders, [])
-        let ofFolders = pattern?.namesFolders == true ? written : nil
+        let (unlistedFolders, issues) = try hasTexts ? addManifests() : (tree.folders, [])
+        let folderPattern = pattern?.namesFolders == true ? userPattern : nil
         let contents = FolderContents(
-            free, of: tree, findsFrames: purpose != .inputs || ofFolders != nil,
-            leavesOutReal: purpose == .videos, listed: listed.all, pattern: ofFolders)
+            unlistedFolders, of: tree, findsFrames: purpose != .inputs || folderPattern != nil,
+            leavesOutReal: purpose == .videos, listed: listed.all, pattern: folderPattern)
         try collect(contents)
         if purpose == .inputs { joinReferences(areStated: pattern?.namesSampleFolders == true) }
         let areWanted = samples.map { isSelected($0) && (listed.all.isEmpty || isListed($0)) }
@@ -80,9 +91,9 @@ package struct FolderScan {
                     found: Self.summary(of: tree))
         }
         counts.samples += samples.count
-        let unnamed = try applyPattern()
+        let outsidePattern = try applyPattern()
         samples.sort { NaturalOrder.precedes($0.id, $1.id) }
-        excluded = options.select(from: &samples, below: root, &counts) + unnamed
+        excluded = options.select(from: &samples, below: root, &counts) + outsidePattern
         countExcludedFrames(of: contents.videos)
         if purpose != .inputs {
             VBenchLeftovers.remove(from: &samples, in: tree, &counts)
@@ -90,9 +101,9 @@ package struct FolderScan {
             noteTwins(of: contents.videos)
         }
         do {
-            if hasTexts { try addTexts(in: free, issues) }
+            if hasTexts { try addTexts(in: unlistedFolders, issues) }
         } catch {
-            // A list has too few lines if files are taken for samples.
+            // A prompt list also seems too short if other files, such as frames, were taken for samples. Ask about those first.
             if purpose == .inputs {
                 try requireSamples(among: samples, described: join.remarks.describedFiles)
             }
@@ -155,7 +166,7 @@ package struct FolderScan {
         return others
     }
 
-    /// An excluded folder of frames has been counted as one file.
+    /// Counts the remaining frames of each excluded folder of frames as skipped. So far, such a folder counts as one file.
     private mutating func countExcludedFrames(of videos: [FolderContents.Item]) {
         let paths = Set(excluded.compactMap(\.video))
         for video in videos where video.files.count > 1 && paths.contains(tree.absolute(video.path)) {
@@ -182,26 +193,30 @@ package struct FolderScan {
         }
     }
 
-    /// Pictures that belong to no video are samples of their own.
+    /// Makes a sample of each image that belongs to no video.
+    ///
+    /// Images in folders such as `inputs` or `masks` normally accompany other samples. They become samples only if a table or
+    /// pattern names them, or if there is nothing else.
     private mutating func collectInputs(_ pictures: [FolderContents.Item]) throws {
         let unused = pictures.filter { !used.contains($0.path) }
-        let plain = unused.filter { !FolderKind.isAboutVideos($0.path) }
-        let hasOthers = samples.contains(where: isSelected)
-        let chosen = plain.filter(isChosen)
+        let inOrdinaryFolders = unused.filter { !FolderKind.isAboutVideos($0.path) }
+        let hasOtherSamples = samples.contains(where: isSelected)
+        let selectedOrdinary = inOrdinaryFolders.filter(isChosen)
         let inputs = unused.filter { FolderKind.input.holds($0.path) && isChosen($0) }
-        let ofRows = Set(unused.map(\.path).filter { listed.ofSamples.contains(tree.absolute($0)) })
-        if pattern == nil, ofRows.isEmpty, !hasOthers, let other = chosen.first, inputs.count >= chosen.count
+        let namedByTable = Set(unused.map(\.path).filter { listed.ofSamples.contains(tree.absolute($0)) })
+        if pattern == nil, namedByTable.isEmpty, !hasOtherSamples, let other = selectedOrdinary.first,
+            inputs.count >= selectedOrdinary.count
         {
             throw question(about: inputs[0].path, beside: other.path)
         }
-        let takesAll = pattern != nil || chosen.isEmpty && !hasOthers
-        let lone = unused.filter {
-            ofRows.contains($0.path) || !FolderKind.isAboutVideos($0.path)
-                || takesAll && (isChosen($0) || plain.isEmpty)
+        let takesAll = pattern != nil || selectedOrdinary.isEmpty && !hasOtherSamples
+        let sampleImages = unused.filter {
+            namedByTable.contains($0.path) || !FolderKind.isAboutVideos($0.path)
+                || takesAll && (isChosen($0) || inOrdinaryFolders.isEmpty)
         }
-        try requireDifferentNames(lone)
-        for image in lone { append(image, id: image.id, image: image.path, video: nil) }
-        used.formUnion(lone.map(\.path))
+        try requireDifferentNames(sampleImages)
+        for image in sampleImages { append(image, id: image.id, image: image.path, video: nil) }
+        used.formUnion(sampleImages.map(\.path))
     }
 
     /// Asks which of two images is an input. `input` is the one in a folder such as `images`.
@@ -242,8 +257,8 @@ package struct FolderScan {
         locations.append(FolderLocation(path: item.path))
     }
 
-    /// The picture of each video that may be its input image. Beside samples for generation only equal names count: other
-    /// pictures are samples of their own.
+    /// Returns the input image of each video, or nil. In a test set, image and video must have the same name, because any other
+    /// image is a sample of its own.
     private mutating func inputImages(of contents: FolderContents) -> [String?] {
         let pictures = contents.images.map(\.path).filter { !FolderKind.isFromVideos($0) }
         let none = contents.videos.map { _ in String?.none }
@@ -277,128 +292,5 @@ package struct FolderScan {
                 return count == 0 ? nil : CountText.text(count, name)
             }
         return counts.isEmpty ? "none" : counts.joined(separator: ", ")
-    }
-}
-
-/// Removes duplicate videos: one that a manifest lists twice, or that was saved as several files, such as `x.mp4` and
-/// `x-audio.mp4`.
-///
-/// Names are a hint, the frames decide. A number at the end of a name (`x-1.mp4`) tells seeds apart, not copies.
-enum DuplicateVideos {
-    /// Keeps the file with the shortest name and says which others hold the same frames.
-    static func remove(from samples: inout [Sample], _ counts: inout FileCounts) {
-        leaveOutRepeated(&samples, &counts)
-        var copies: Set<Int> = []
-        for (kept, copy) in candidates(samples) where !copies.contains(kept) && !copies.contains(copy) {
-            // Files that cannot be read fail when they are scored.
-            guard !areTold(samples[kept], samples[copy]), let first = samples[kept].video,
-                let second = samples[copy].video,
-                let areSame = compared(first, second, "has the frames of", VideoReader.haveSameFrames)
-            else { continue }
-            if areSame {
-                copies.insert(copy)
-                counts.dismiss(second, as: .duplicate)
-                counts.note(.routine("\(first) and \(second) have the same frames and are counted once"))
-            } else if lookAlike(first, second) {
-                counts.note(
-                    .changingAll(
-                        "\(first) and \(second) look the same but are both counted",
-                        brief: "videos that look the same are all counted"))
-            }
-        }
-        samples = samples.indices.filter { !copies.contains($0) }.map { samples[$0] }
-        if let (one, other) = inTwoFormats(samples), lookAlike(one, other) {
-            counts.note(
-                .changingAll(
-                    "\(one) and \(other) look the same but are both counted; score one of the folders",
-                    brief: "videos that look the same are all counted"))
-        }
-    }
-
-    private static func lookAlike(_ one: String, _ other: String) -> Bool {
-        compared(one, other, "looks like", VideoReader.lookAlike) == true
-    }
-
-    /// Compares two videos, and caches the answer by their hashes. Returns nil if either cannot be read.
-    static func compared(
-        _ one: String, _ other: String, _ question: String, _ answer: (String, String) throws -> Bool
-    ) -> Bool? {
-        try? FileDigests.current.fact(
-            FileStamp(
-                path: "\(one)?\(question) \(other)", text: "of \(FileHash.of(one)) \(FileHash.of(other))")
-        ) { try answer(one, other) }
-    }
-
-    /// Removes the rows of a manifest that repeat an earlier row's file without giving it other inputs.
-    private static func leaveOutRepeated(_ samples: inout [Sample], _ counts: inout FileCounts) {
-        struct Row: Hashable {
-            /// The path as bytes, because Swift strings treat both Unicode forms of é as equal.
-            let file: [UInt8]
-            let texts: [String?]
-        }
-        var rows: Set<Row> = []
-        var firsts: [[UInt8]: Sample] = [:]
-        samples = samples.filter { sample in
-            guard let video = sample.video else { return true }
-            let row = Row(
-                file: Array(video.utf8),
-                texts: [sample.variant, sample.prompt, sample.image, sample.reference])
-            let isTold = firsts[row.file].map { areTold($0, sample) } ?? true
-            if rows.insert(row).inserted, isTold {
-                firsts[row.file] = firsts[row.file] ?? sample
-                return true
-            }
-            counts.dismiss(video, as: nil)
-            counts.note(.routine("\(video) is listed several times and counted once"))
-            return false
-        }
-    }
-
-    /// Whether a manifest gives two samples other models, prompts, input images or real clips.
-    private static func areTold(_ one: Sample, _ other: Sample) -> Bool {
-        func differ(_ field: KeyPath<Sample, String?>) -> Bool {
-            guard let first = one[keyPath: field], let second = other[keyPath: field] else { return false }
-            return first != second
-        }
-        return differ(\.variant) || differ(\.prompt) || differ(\.reference)
-            || one.imageGuess == nil && other.imageGuess == nil && differ(\.image)
-    }
-
-    /// The first video that lies in two folders with different endings, as in `mp4/a.mp4` and `gif/a.gif`.
-    private static func inTwoFormats(_ samples: [Sample]) -> (String, String)? {
-        var known: [String: String] = [:]
-        for video in samples.compactMap(\.video) {
-            let name = video.fileName.withoutEnding
-            guard let first = known[name] else {
-                known[name] = video
-                continue
-            }
-            let (one, other) = ((first as NSString).pathExtension, (video as NSString).pathExtension)
-            if one != other, !other.isEmpty, first.parentFolder != video.parentFolder {
-                return (first, video)
-            }
-        }
-        return nil
-    }
-
-    /// Pairs of one folder in which one name begins with the other, the shorter one first.
-    private static func candidates(_ samples: [Sample]) -> [(Int, Int)] {
-        let stems = samples.map { sample in
-            let path = sample.video ?? ""
-            // Videos of one array, or moments of one video, are not copies of each other.
-            return MediaPath(path).isWholeFile ? path.withoutEnding : path
-        }
-        // A file that is listed several times counts at its first position.
-        var known: Set<[UInt8]> = []
-        let firsts = samples.indices.filter { known.insert(Array((samples[$0].video ?? "").utf8)).inserted }
-        let indicesByStem = Dictionary(grouping: firsts) { stems[$0] }
-        return samples.indices.flatMap { index -> [(Int, Int)] in
-            let stem = stems[index]
-            let start = stem.lastIndex(of: "/").map { stem.index(after: $0) } ?? stem.startIndex
-            let shorter = stem[start...].indices.dropFirst().filter { end in
-                "-_ .(".contains(stem[end]) && Int(stem[stem.index(after: end)...]) == nil
-            }.flatMap { indicesByStem[String(stem[..<$0])] ?? [] }
-            return ((indicesByStem[stem] ?? []).filter { $0 < index } + shorter).map { ($0, index) }
-        }
     }
 }

@@ -3,6 +3,12 @@ import Foundation
 import Hashing
 
 // Reads the manifests, caption files and prompt lists that a folder scan finds next to the samples.
+//
+// There are three sources of prompts, tried in this order. A manifest is a table such as `manifest.csv` or `metadata.jsonl` that
+// lists the files of its folder. A caption is a text with the sample's name: `sea.txt` for `sea.png`. A prompt list, such as
+// `prompts.txt`, serves all samples in and below its folder that still have no prompt.
+//
+// A `metadata` file may belong to another program. If it cannot be read, the scan records an `Issue` and goes on.
 extension FolderScan {
     /// A file that may describe a folder's samples and could not be used.
     struct Issue {
@@ -24,7 +30,7 @@ extension FolderScan {
     mutating func addManifests() throws -> ([FileTree.Folder], [Issue]) {
         var manifests: [(folder: String, manifest: Manifest)] = []
         var issues: [Issue] = []
-        var free: [FileTree.Folder] = []
+        var unlistedFolders: [FileTree.Folder] = []
         let below = Self.indicesByFolder(below: tree.folders.map(\.path))
         var described: Set<Int> = []
         for (index, var folder) in tree.folders.enumerated() where !described.contains(index) {
@@ -32,7 +38,7 @@ extension FolderScan {
                 options.excludes(text: tree.absolute(path + $0), below: tree.root)
             }
             guard let name = Manifest.name(among: folder.files) else {
-                free.append(folder)
+                unlistedFolders.append(folder)
                 for name in folder.files where name.fileEnding == ManifestText.parquet {
                     let error = ManifestText.refusal(of: tree.absolute(folder.path + name))
                     issues.append(Issue(folder: folder.path, error: error))
@@ -47,9 +53,9 @@ extension FolderScan {
                     : Manifest(
                         file: file, isComplete: false, listsResults: purpose == .videos, options: options)
                 if purpose != .inputs { try manifest.requireVideos() }
-                // It may list the previews of what the user has named.
+                // A manifest without any file of the user's pattern or table describes something else, such as previews.
                 if pattern != nil || hasListedFiles, !manifest.samples.contains(where: isNamedByUser) {
-                    free.append(folder)
+                    unlistedFolders.append(folder)
                     continue
                 }
                 for note in manifest.notes + (purpose == .references ? manifest.remarks.doubts : []) {
@@ -66,7 +72,7 @@ extension FolderScan {
             } catch let error as TestSetError
                 where !Manifest.isForThisProgram(name) || options.hasStatedLayout
             {
-                free.append(folder)
+                unlistedFolders.append(folder)
                 var issue = Issue(folder: folder.path, error: error, table: folder.path + name)
                 if case .missingColumn = error { issue.isForeign = Manifest.isForThisProgram(name) }
                 issues.append(issue)
@@ -93,7 +99,7 @@ extension FolderScan {
             }
             locations += manifest.locations.map { $0?.inside(folder) }
         }
-        return (free, issues)
+        return (unlistedFolders, issues)
     }
 
     /// Maps each folder to the indices of the paths that are in or below it.
@@ -116,13 +122,14 @@ extension FolderScan {
         }
     }
 
-    /// Says which files that might name or describe samples could not be used; those samples say why they have no prompt.
+    /// Adds a note for the first few tables that could not be used. Each sample without a prompt keeps the issue of its nearest
+    /// folder as the reason.
     mutating func tell(_ all: [Issue]) {
         let issues = all.filter { !$0.isForeign }
-        let most = 3
-        for issue in issues.prefix(most) { counts.note(.routine(issue.note)) }
-        if issues.count > most {
-            counts.note(.routine("\(issues.count - most) more `metadata` files list no samples"))
+        let mostNotes = 3
+        for issue in issues.prefix(mostNotes) { counts.note(.routine(issue.note)) }
+        if issues.count > mostNotes {
+            counts.note(.routine("\(issues.count - mostNotes) more `metadata` files list no samples"))
         }
         let texts = Dictionary(
             issues.map { ($0.folder, $0.note) }, uniquingKeysWith: { first, _ in first })
@@ -146,7 +153,7 @@ extension FolderScan {
                     samples[index].prompt = prompt
                     join.remarks.describedFiles.insert(samples[index].file ?? "")
                 } catch let error as TestSetError {
-                    try tell(error, [index])
+                    try reportUnreadablePrompts(error, [index])
                 }
                 used.insert(file)
                 break
@@ -184,7 +191,7 @@ extension FolderScan {
             do {
                 try give(source, to: below, besides: others)
             } catch let error as TestSetError {
-                try tell(error, below)
+                try reportUnreadablePrompts(error, below)
             }
         }
     }
@@ -201,7 +208,7 @@ extension FolderScan {
         if let text = match.text { counts.note(.routine(text)) }
     }
 
-    /// Lists further up are too likely to belong to another project.
+    /// How many parent folders are searched for a prompt list. Lists further up probably belong to another project.
     private static let searchedParents = 2
 
     /// The nearest list of prompts above a folder. The search ends at the working directory.
@@ -272,7 +279,8 @@ extension FolderScan {
         return true
     }
 
-    /// Finished videos without any prompts take those of the only table, or set of like tables, that names them.
+    /// If no generated video has a prompt yet, reads the prompts from the unused table that names the videos. Tables of the same
+    /// form count as one. With several unrelated tables, nothing is read.
     mutating func addDescribingTables() throws {
         guard options.takesWholeRows, !options.hasPromptsOfVideos,
             samples.allSatisfy({ $0.prompt == nil && $0.promptIssue == nil })
@@ -289,7 +297,7 @@ extension FolderScan {
             used.formUnion(tables[0].files.map(tree.relative))
             counts.explain("prompts are read from \(source.file)")
         } catch let error as TestSetError {
-            try tell(error, Array(samples.indices))
+            try reportUnreadablePrompts(error, Array(samples.indices))
         }
     }
 
@@ -310,7 +318,7 @@ extension FolderScan {
     }
 
     /// Reports unreadable prompts. Finished videos get a note. For a test set it throws, unless `--prompts` names others.
-    private mutating func tell(_ error: TestSetError, _ indices: [Int]) throws {
+    private mutating func reportUnreadablePrompts(_ error: TestSetError, _ indices: [Int]) throws {
         guard purpose != .inputs else {
             if options.prompts == nil { throw error }
             return

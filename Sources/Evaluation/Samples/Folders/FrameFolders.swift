@@ -6,6 +6,9 @@ import Records
 
 // Detects folders whose images are the frames of one video. The images must be numbered and of one size. They must not be in a
 // folder such as `previews` or `inputs`, or be stills of the videos around them.
+//
+// For example, `fox/0001.png` to `fox/0016.png` are the video `fox`. But `frames/fox/` next to `fox.mp4` was extracted from that
+// file, and is no further video. The second half of this file applies these tests during a scan.
 extension FolderContents {
     /// Returns the frame names of each folder that is a video.
     static func frames(_ listings: [Listing], of tree: FileTree) -> [String: [String]] {
@@ -24,17 +27,19 @@ extension FolderContents {
         }
         let plain = candidates.filter { !FolderKind.isAboutVideos($0.0 + "frame") }
         // Frames may be in `clip/images`. Such a folder name marks inputs or previews only if there are other videos.
-        let isAlone = plain.isEmpty && around[""]?.videos == 0
+        let hasNoOtherVideos = plain.isEmpty && around[""]?.videos == 0
         let videoNames = Set(listings.flatMap(\.videos).map(\.withoutEnding))
-        let found = (isAlone ? candidates : plain).filter { folder, frames in
+        let found = (hasNoOtherVideos ? candidates : plain).filter { folder, frames in
             let outer = FileTree.folders(around: folder)
-            let beside = around[outer[outer.count - 2]] ?? (0, 0)
+            let countsInParent = around[outer[outer.count - 2]] ?? (0, 0)
             // Where video files outnumber frame folders, a folder counts as a video only if it is neither the frames of one of
             // those files nor a still of each. A few images may be stills, too.
             let isLikeVideos =
-                frames.count >= 8 && frames.count != beside.videos && !videoNames.contains(folder.fileName)
+                frames.count >= 8 && frames.count != countsInParent.videos
+                && !videoNames.contains(folder.fileName)
                 && videoNames.isDisjoint(with: frames.map(\.withoutEnding))
-            return !areOfVideos(outer, around) && (beside.frames > beside.videos || isLikeVideos)
+            return !areOfVideos(outer, around)
+                && (countsInParent.frames > countsInParent.videos || isLikeVideos)
                 && areFrames(frames, in: tree.absolute(folder))
         }
         return Dictionary(found) { first, _ in first }
@@ -100,10 +105,13 @@ extension FolderContents {
             else { return false }
             let steps = zip(frames, frames.dropFirst()).map { $0.meanAbsoluteDifference(to: $1) }
             let leaps = zip(frames, frames.dropFirst(2)).map { $0.meanAbsoluteDifference(to: $1) }
+            // In a video, changes add up: a leap over two frames is nearly the sum of its two steps. For photos it is half of it.
             let growing = leaps.indices.count { leaps[$0] > 0.55 * (steps[$0] + steps[$0 + 1]) }
             // The change that noise and compression cause in a static scene, in 8-bit values.
             let noise = 2.0
-            return steps.allSatisfy { $0 < noise } || 4 * growing >= 3 * leaps.count
+            let isStatic = steps.allSatisfy { $0 < noise }
+            let changesAddUp = 4 * growing >= 3 * leaps.count
+            return isStatic || changesAddUp
         }
     }
 
@@ -126,7 +134,7 @@ extension FolderContents {
         guard let first = stems.first, FrameNames.areNumbered(stems), severalSequences(names) == nil else {
             return false
         }
-        // The last numbers of most frames follow each other in one step; those of photos do not.
+        // Frame numbers mostly rise by a constant step, as in 0, 5, 10. The numbers of photos are irregular.
         let steps = steps(stems)
         let haveStep = steps.count < 3 || 2 * steps.count { $0 == steps[steps.count / 2] } >= steps.count
         // One picture with a number may be anything.
@@ -145,18 +153,21 @@ extension FolderContents {
         guard Set(stems).count == stems.count else {
             return "the same frames in several formats (\(names.prefix(2).joined(separator: ", ")))"
         }
-        // All but the last number of a name tell videos apart, where each stands for several frames.
+        // Names that are equal up to their last number form a group, which may be one video: `a_001` and `a_002`.
         let groups = Dictionary(grouping: stems) { stem in
             let end = stem.lastIndex { ("0"..."9").contains($0) } ?? stem.startIndex
             return String(stem[..<end].reversed().drop { ("0"..."9").contains($0) }.reversed())
         }
         // Photos may be called `class_number`, too, but their numbers follow no common step.
-        let usual = groups.values.map { stems in
+        let medianSteps = groups.values.map { stems in
             let steps = steps(stems)
             return steps.isEmpty ? nil : steps[steps.count / 2]
         }
-        let most = Dictionary(grouping: usual, by: \.self).values.map(\.count).max() ?? 0
-        guard groups.count > 1, groups.values.allSatisfy({ $0.count > 1 }), 2 * most > groups.count else {
+        let groupsWithCommonStep =
+            Dictionary(grouping: medianSteps, by: \.self).values.map(\.count).max() ?? 0
+        guard groups.count > 1, groups.values.allSatisfy({ $0.count > 1 }),
+            2 * groupsWithCommonStep > groups.count
+        else {
             return nil
         }
         let examples = groups.keys.sorted().prefix(2).map { $0 + "…" }.joined(separator: ", ")

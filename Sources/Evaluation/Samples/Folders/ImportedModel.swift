@@ -3,7 +3,8 @@ import Foundation
 import Hashing
 import Media
 
-/// Another model's videos, matched to the samples of a test set.
+/// The JSON file that `i2vbench import` writes. It lists the videos of another model, each with its hash and with the sample of
+/// the test set that it belongs to.
 package struct ImportedModel: Sendable, Hashable, Codable {
     /// A video of a sample.
     package struct Video: Sendable, Hashable, Codable {
@@ -29,8 +30,12 @@ package struct ImportedModel: Sendable, Hashable, Codable {
             sample: String, index: Int, file: String, sha256: String, original: String? = nil,
             originalSHA256: String? = nil
         ) {
-            (self.sample, self.index, self.file, self.sha256) = (sample, index, file, sha256)
-            (self.original, self.originalSHA256) = (original, originalSHA256)
+            self.sample = sample
+            self.index = index
+            self.file = file
+            self.sha256 = sha256
+            self.original = original
+            self.originalSHA256 = originalSHA256
         }
     }
 
@@ -61,8 +66,11 @@ package struct ImportedModel: Sendable, Hashable, Codable {
     package init(
         name: String, testSet: String, testSetHash: String, comparison: String? = nil, videos: [Video]
     ) {
-        (self.name, self.testSet, self.testSetHash) = (name, testSet, testSetHash)
-        (self.comparison, self.videos) = (comparison, videos)
+        self.name = name
+        self.testSet = testSet
+        self.testSetHash = testSetHash
+        self.comparison = comparison
+        self.videos = videos
     }
 
     /// Whether `import` has written this file, in any version of its format.
@@ -83,11 +91,12 @@ package struct ImportedModel: Sendable, Hashable, Codable {
         for position in videos.indices where !videos[position].file.hasPrefix("/") {
             videos[position].file = file.resolving(videos[position].file).standardizedPath
         }
-        guard let former = writtenIn else { return }
+        guard let formerFolder = writtenIn else { return }
         writtenIn = nil
-        let holder = file.standardizedPath.parentFolder
-        for position in videos.indices where former != holder && !MediaPath(videos[position].file).exists {
-            if let moved = RelativePath.moved(videos[position].file, with: former, to: holder),
+        let folder = file.standardizedPath.parentFolder
+        for position in videos.indices
+        where formerFolder != folder && !MediaPath(videos[position].file).exists {
+            if let moved = RelativePath.moved(videos[position].file, with: formerFolder, to: folder),
                 MediaPath(moved).exists
             {
                 videos[position].file = moved
@@ -106,13 +115,13 @@ package struct ImportedModel: Sendable, Hashable, Codable {
     /// Throws: `TestSetError.unwritable`.
     package func write(to file: String) throws {
         var portable = self
-        let holder = file.standardizedPath.parentFolder
-        for position in videos.indices where videos[position].file.hasPrefix(holder + "/") {
-            portable.videos[position].file = String(videos[position].file.dropFirst(holder.count + 1))
+        let folder = file.standardizedPath.parentFolder
+        for position in videos.indices where videos[position].file.hasPrefix(folder + "/") {
+            portable.videos[position].file = String(videos[position].file.dropFirst(folder.count + 1))
         }
-        if portable.videos.contains(where: { $0.file.hasPrefix("/") }) { portable.writtenIn = holder }
+        if portable.videos.contains(where: { $0.file.hasPrefix("/") }) { portable.writtenIn = folder }
         // If the folder cannot be created, writing the file reports the error.
-        try? FileManager.default.createDirectory(atPath: holder, withIntermediateDirectories: true)
+        try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try StoredJSON.write(portable, to: file)
     }
 }

@@ -1,6 +1,9 @@
 import Files
 
-/// The files of a test set that a pattern names, with their ids and categories.
+/// Applies a pattern that the user gave as a test set to the files that exist.
+///
+/// With `set/{category}/{sample}.png`, the file `set/boats/sea.png` gets the id `boats/sea` and the category `boats`. A *reading*
+/// is the text that each field in braces stands for in one path.
 struct InputPattern {
     let pattern: FieldPattern
     /// Whether it names folders and no files. Those that hold frames are videos.
@@ -22,9 +25,10 @@ struct InputPattern {
         let stems = Set(candidates.map(\.path.withoutEnding))
         let folders = (mayNameFolders ? tree.folders.dropFirst() : []).map { String($0.path.dropLast()) }
             .map { (path: $0, readings: pattern.readings(of: $0)) }.filter { !$0.readings.isEmpty }
-        namesFolders =
-            pattern.text.hasSuffix("/") && !folders.isEmpty
-            || folders.count { !stems.contains($0.path) } > candidates.count
+        let asksForFolders = pattern.text.hasSuffix("/") && !folders.isEmpty
+        // A folder with the name of a matching file, such as `sea/` next to `sea.png`, is no further sample.
+        let sampleFolderCount = folders.count { !stems.contains($0.path) }
+        namesFolders = asksForFolders || sampleFolderCount > candidates.count
         if namesFolders { candidates = folders }
         guard !candidates.isEmpty else {
             let example = media.first.map { ", such as \(tree.absolute($0))" } ?? ""
@@ -65,7 +69,7 @@ struct InputPattern {
     /// - Throws: `TestSetError` if two get the same id.
     func name(_ samples: inout [Sample], where isFound: (Sample) -> Bool) throws {
         guard !pattern.fields.isEmpty else { return }
-        let outer =
+        let outerFields =
             [FieldPattern.category]
             + pattern.fields.filter { ![FieldPattern.category, FieldPattern.sample].contains($0) }
         for (index, sample) in samples.enumerated() {
@@ -78,7 +82,9 @@ struct InputPattern {
             let wildcards = reading.wildcards.filter { !$0.isEmpty }.joined(separator: "/")
             let unnamed = FileKind(path: wildcards).isMedia ? wildcards.withoutEnding : wildcards
             let parts =
-                outer.compactMap { reading.values[$0] } + [reading.values[FieldPattern.sample] ?? unnamed]
+                outerFields.compactMap { reading.values[$0] } + [
+                    reading.values[FieldPattern.sample] ?? unnamed
+                ]
             samples[index].id = parts.filter { !$0.isEmpty }.joined(separator: "/")
             samples[index].category = category ?? Manifest.defaultCategory
         }

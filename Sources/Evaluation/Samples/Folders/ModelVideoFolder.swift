@@ -3,6 +3,9 @@ import Foundation
 
 /// The finished videos of one model or variant, as found in a folder, a pattern or a manifest, before they are matched with
 /// samples.
+///
+/// For example, `score A=out/a B=out/b` gives two of these, and so does one manifest whose column `model` has two values.
+/// `VideoSet.gather`, at the end of this file, then works out which videos of the models show the same sample.
 struct ModelVideoFolder {
     /// The name that reports show.
     var name: String
@@ -55,6 +58,7 @@ extension ModelVideoFolder {
         guard let found = try VariantFolders(words, options: given.options, isAlwaysModel: isAlwaysModel)
         else { return nil }
         let sets = try found.variants.map { try VideoSet($0, given: given) }
+        // If every supposed model is itself a single video, such as a folder of frames, the arguments name videos and not models.
         let areFrames = zip(found.variants, sets).allSatisfy {
             $1.samples.map(\.video) == $0.parts.map(\.path)
         }
@@ -126,7 +130,8 @@ extension ModelVideoFolder {
         }
     }
 
-    /// Whether a manifest gives each sample one video with a seed of its own. Such seeds say nothing about pairs.
+    /// Whether a manifest gives each sample one video, with seeds that vary between samples. Such seeds only record how a video
+    /// was made, and are not used to pair the videos of different models.
     var hasIncidentalSeeds: Bool {
         Set(videos.map(\.row.seed)).count > 1 && videos.twins { $0.statedSample ?? $0.id }.isEmpty
     }

@@ -5,11 +5,16 @@ import Records
 ///
 /// If exactly one table, or one set of like tables, names the files, it describes the samples. Any other file that may hold their
 /// prompts stops the command. Both are decided by reading the folder as `--prompts` would.
+///
+/// For example, a folder has images and `annotations.csv`, a name that a scan ignores. The search lists such files as
+/// *candidates*, and reads the whole folder again with each of them. If the table names the images and adds prompts, that reading
+/// is used. If a file `ideas.txt` only might hold the prompts, the search throws a *question*: an error that offers `--prompts
+/// ideas.txt` and `--exclude ideas.txt`.
 struct PromptSearch {
     private let path: String
     private let options: InputOptions
     /// The test set without the search.
-    private let usual: Result<TestSetFiles, any Error>
+    private let defaultReading: Result<TestSetFiles, any Error>
     private var root = ""
     private var candidates: [PromptCandidate] = []
 
@@ -19,18 +24,18 @@ struct PromptSearch {
     init(at path: String, options: InputOptions) {
         self.path = path
         self.options = options
-        usual = Result { try TestSetFiles(reading: path, options: options) }
+        defaultReading = Result { try TestSetFiles(reading: path, options: options) }
 
         let folder = FieldPattern.root(ofTestSet: path)
         guard options.prompts == nil, options.table == nil, PathKind(at: folder) == .folder,
             !ResultsLocation.holdsResults(folder)
         else { return }
-        let found = try? usual.get()
+        let found = try? defaultReading.get()
         let unused = found.map { found in
             found.mayLackPrompts
                 ? found.unusedTexts : found.unusedTexts.filter(PromptCandidate.isNamedLikePrompts)
         }
-        guard unused != [], let tree = try? FileTree.listing(folder), !isSettledByManifest(in: tree) else {
+        guard unused != [], let tree = try? FileTree.listing(folder), !hasDecisiveManifest(in: tree) else {
             return
         }
         root = tree.root
@@ -39,10 +44,10 @@ struct PromptSearch {
 
     /// Whether a `manifest` file ends the search. It does unless it has none of the usual columns; its errors must not be
     /// bypassed.
-    private func isSettledByManifest(in tree: FileTree) -> Bool {
+    private func hasDecisiveManifest(in tree: FileTree) -> Bool {
         let names = tree.folders.compactMap { Manifest.name(among: $0.files) }
         guard names.contains(where: Manifest.isForThisProgram) else { return false }
-        switch usual {
+        switch defaultReading {
         case .success(let found): return found.hasManifest && found.samples.contains(where: \.hasPrompt)
         case .failure(TestSetError.question(let question)):
             return question.isAboutMoments || question.isAboutCategories
@@ -58,30 +63,30 @@ struct PromptSearch {
             )
             return described
         }
-        guard case .success(let found) = usual else {
-            let tables = candidates.filter { $0.kind == .table && !leavesQuestionOpen($0) }
+        guard case .success(let found) = defaultReading else {
+            let tables = candidates.filter { $0.kind == .table && !raisesSameQuestion($0) }
             if tables.flatMap(\.files).count > 1 { try requireUse(of: tables, beside: nil) }
-            return try usual.get()
+            return try defaultReading.get()
         }
         let hasAllPrompts = found.samplesWithoutRow.isEmpty
-        let doubted = candidates.filter {
+        let possibleLists = candidates.filter {
             !hasAllPrompts || $0.files.contains(where: PromptCandidate.isNamedLikePrompts)
         }
-        try requireUse(of: doubted, beside: found)
+        try requireUse(of: possibleLists, beside: found)
         return found
     }
 
     /// Whether the folder raises the same question with a table as without. That question is then asked first.
-    private func leavesQuestionOpen(_ table: PromptCandidate) -> Bool {
+    private func raisesSameQuestion(_ table: PromptCandidate) -> Bool {
         let stated = Result { try TestSetFiles(reading: path, options: table.stated(in: options)) }
-        guard case .failure(TestSetError.question(let question)) = usual,
+        guard case .failure(TestSetError.question(let question)) = defaultReading,
             case .failure(TestSetError.question(let remaining)) = stated
         else { return false }
         return remaining.problem == question.problem
     }
 
     /// Reads the test set without checking for unused lists.
-    func testSet() throws -> TestSetFiles { try describedTestSet() ?? usual.get() }
+    func testSet() throws -> TestSetFiles { try describedTestSet() ?? defaultReading.get() }
 }
 
 // MARK: - The table that describes the folder
@@ -92,7 +97,7 @@ extension PromptSearch {
     private func describedTestSet() throws -> TestSetFiles? {
         guard let kind = candidates.first?.kind, kind != .other else { return nil }
         let strongest = candidates.filter { $0.kind == kind }
-        let known = ((try? usual.get())?.samples ?? []).filter(\.hasPrompt)
+        let known = ((try? defaultReading.get())?.samples ?? []).filter(\.hasPrompt)
         if kind == .labels, strongest.count > 1 || !known.isEmpty { return nil }
         if kind == .guessedTable, candidates.contains(where: { $0.kind > kind && $0.claimsPrompts }) {
             return nil
@@ -123,7 +128,7 @@ extension PromptSearch {
     /// question about its moments is.
     private func isReported(_ error: TestSetError, of candidate: PromptCandidate) -> Bool {
         if case .question(let question) = error, question.isAboutMoments { return true }
-        switch usual {
+        switch defaultReading {
         case .success, .failure(TestSetError.question): return candidate.kind != .labels
         case .failure: return false
         }
@@ -133,8 +138,11 @@ extension PromptSearch {
 // MARK: - Lists that stay unused
 
 extension PromptSearch {
+    /// Throws a question if one of the unused files would give the samples new prompts, or is needed but cannot be read. Each
+    /// answer is tried first, and is offered only if it adds prompts.
+    ///
     /// - Parameter found: nil if the folder cannot be read without one of the candidates.
-    private func requireUse(of doubted: [PromptCandidate], beside found: TestSetFiles?) throws {
+    private func requireUse(of possibleLists: [PromptCandidate], beside found: TestSetFiles?) throws {
         let samples = found?.samples ?? []
         let known = Set(samples.filter(\.hasPrompt).map(\.fileAndPrompt))
         let prompts = Set(samples.filter(\.hasPrompt).compactMap(\.prompt?.trimmed))
@@ -145,7 +153,7 @@ extension PromptSearch {
         func mayBeLostPart(_ candidate: PromptCandidate) -> Bool {
             found?.unlistedFiles.isEmpty == false && describedEndings.contains(candidate.files[0].fileEnding)
         }
-        let suspects = doubted.filter { candidate in
+        let suspects = possibleLists.filter { candidate in
             let isRival =
                 candidate.kind == .table
                 || candidate.files.contains(where: PromptCandidate.isNamedLikePrompts)
@@ -154,7 +162,7 @@ extension PromptSearch {
 
         var unused: [PromptCandidate] = []
         var answers: [InputQuestion.Answer] = []
-        var obstacle: String?
+        var firstFailure: String?
         for candidate in suspects.prefix(Self.mostCandidates) where !candidate.repeats(prompts) {
             let claimsPrompts = candidate.claimsPrompts
             func addsPrompts(_ reading: InputQuestion.Trials.Reading) -> Bool {
@@ -164,19 +172,19 @@ extension PromptSearch {
                     && !Set(given.map(\.fileAndPrompt)).isSubset(of: known)
             }
             let trials = trials(of: possibleAnswers(for: candidate))
-            var working = trials.readings.filter(addsPrompts)
-            if working.isEmpty, claimsPrompts, known.isEmpty {
+            var usefulReadings = trials.readings.filter(addsPrompts)
+            if usefulReadings.isEmpty, claimsPrompts, known.isEmpty {
                 let ofFolders = self.trials(of: answersForSingleFolders(of: samples, candidate))
-                working = ofFolders.readings.filter(addsPrompts).map {
+                usefulReadings = ofFolders.readings.filter(addsPrompts).map {
                     addingReferences(to: $0, among: samples)
                 }
             }
             let isNeeded =
                 known.isEmpty || (!hasAllPrompts || mayBeLostPart(candidate)) && candidate.isUnreadable
-            guard !working.isEmpty || isNeeded && claimsPrompts else { continue }
+            guard !usefulReadings.isEmpty || isNeeded && claimsPrompts else { continue }
             unused.append(candidate)
-            answers += working.map(\.answer)
-            if working.isEmpty { obstacle = obstacle ?? trials.failure }
+            answers += usefulReadings.map(\.answer)
+            if usefulReadings.isEmpty { firstFailure = firstFailure ?? trials.failure }
         }
         guard !unused.isEmpty else { return }
 
@@ -186,7 +194,7 @@ extension PromptSearch {
         answers.append(.init(if: "\(pronoun) no prompts for these samples", exclusions))
         let problem = "\(names) may hold the prompts, but would not be used"
         throw TestSetError.question(
-            InputQuestion(obstacle.map { "\(problem): \($0)" } ?? problem, answers: answers))
+            InputQuestion(firstFailure.map { "\(problem): \($0)" } ?? problem, answers: answers))
     }
 
     private func trials(of answers: [InputQuestion.Answer]) -> InputQuestion.Trials {
@@ -195,7 +203,8 @@ extension PromptSearch {
         }
     }
 
-    /// A download may have each sample in several folders: as an image, as a clip and as a mask. A list then fits only one at a time.
+    /// A download may have each sample in several folders: as an image, as a clip and as a mask. A list then fits only one at a
+    /// time.
     private func answersForSingleFolders(of samples: [Sample], _ candidate: PromptCandidate) -> [InputQuestion
         .Answer]
     {

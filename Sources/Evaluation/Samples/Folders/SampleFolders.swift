@@ -2,6 +2,13 @@ import Files
 import Records
 
 /// Tells whether the innermost folders belong to one sample each, as in `maze/m1/first_frame.png`, or are categories.
+///
+/// The main sign is that the same file names recur. If `m1/` and `m2/` both have `first_frame.png` and `solution.mp4`, each
+/// folder is a sample, and those names are the *roles* of its files. If `cats/` and `dogs/` have unrelated names, they are
+/// categories.
+///
+/// The extension of `FolderScan` below uses this to join an image with its reference video, and to ask the user which file is the
+/// input when a folder has several.
 struct SampleFolders {
     struct File {
         /// Its index in the list of all files.
@@ -72,11 +79,11 @@ struct SampleFolders {
     var looksLikeSamples: Bool {
         let folders = mainFolders
         let recurring = recurring
-        let areAlike = !recurring.isEmpty
+        let haveRecurringNames = !recurring.isEmpty
         if recurring.contains(where: { !$0.isCounted }) { return true }
         guard areNumbered else { return false }
         // More numbered images are a category's samples, or frames.
-        if areAlike { return folders.allSatisfy { $0.count <= 2 } }
+        if haveRecurringNames { return folders.allSatisfy { $0.count <= 2 } }
         return folders.count > 2 && folders.allSatisfy { $0.twins(by: \.isVideo).isEmpty }
     }
 
@@ -92,14 +99,14 @@ extension FolderScan {
         guard areStated || found.looksLikeSamples else { return }
         let captions = Set(tree.files.filter(Caption.isText).map { tree.absolute($0.withoutEnding) })
         // Patterns that choose the input images do not filter references.
-        var unwanted = InputOptions()
-        unwanted.exclude = options.exclude
+        var exclusions = InputOptions()
+        exclusions.exclude = options.exclude
 
         for folder in found.folders {
             var images = folder.map(\.index).filter { samples[$0].video == nil && isSelected(samples[$0]) }
             if images.count > 1 { images = images.filter { isListed(samples[$0]) } }
             let videos = folder.map(\.index).filter {
-                samples[$0].video != nil && unwanted.selects(samples[$0].file ?? "", below: tree.root)
+                samples[$0].video != nil && exclusions.selects(samples[$0].file ?? "", below: tree.root)
             }
             guard images.count == 1, videos.count == 1, let video = samples[videos[0]].video else { continue }
             let haveOwnPrompts = (images + videos).allSatisfy {
@@ -137,17 +144,21 @@ extension FolderScan {
         .init(if: "every file is a sample", [.testSet("\(tree.root)/**")])
     }
 
+    /// Throws a question if several files seem to belong to one sample, as `m1/first.png` and `m1/last.png` do. Each answer
+    /// selects one of them as the input.
     private func requireOneInput(among samples: [Sample], described: Set<String>) throws {
         let paths = samples.map { tree.relative($0.file ?? "") }
         let found = SampleFolders(paths.map(FolderLocation.init(path:)))
         func prompts(_ files: [SampleFolders.File]) -> [String] {
             files.compactMap { samples[$0.index].prompt }
         }
-        // A list that is meant for the folders also fits the numbers of their files.
+        // With `01/0.png` and `01/1.png`, a prompt list for the folders may have been matched with the file numbers by
+        // mistake. Several folders then have the same prompts, which prove nothing.
         let areNumbersUnclear = found.repeatNamesInNumberedFolders
         let repeatedPrompts = Set(
             areNumbersUnclear ? found.folders.map(prompts).twins(by: \.self).map(\.[0]) : [])
-        func areUntold(_ files: [SampleFolders.File]) -> Bool {
+        /// Whether neither table rows nor different prompts show that the files of a folder are separate samples.
+        func mayBeOneSample(_ files: [SampleFolders.File]) -> Bool {
             guard files.count > 1, !described.isSuperset(of: files.compactMap { samples[$0.index].file })
             else {
                 return false
@@ -155,18 +166,24 @@ extension FolderScan {
             return Set(prompts(files)).count < 2 || repeatedPrompts.contains(prompts(files))
         }
 
-        var doubtful = found.looksLikeSamples || areNumbersUnclear ? found.folders.filter(areUntold) : []
+        var possibleSamples =
+            found.looksLikeSamples || areNumbersUnclear ? found.folders.filter(mayBeOneSample) : []
         // Without any sign of a sample, `drawn/cat.png` and `filmed/cat.png` are in categories.
-        let hasSigns =
+        let hasSignsOfSamples =
             found.areNumbered
-            || doubtful.joined().contains {
+            || possibleSamples.joined().contains {
                 Self.inputSuffix(of: $0.role) != nil || FolderKind($0.role) == .derived
                     || samples[$0.index].prompt != nil
             }
-            || doubtful.contains { Set($0.map(\.isVideo)).count > 1 }
-        if !hasSigns || doubtful.isEmpty { doubtful = Self.namesakesOfInputs(in: paths).filter(areUntold) }
-        let withInputs = doubtful.filter { files in files.contains { Self.inputSuffix(of: $0.role) != nil } }
-        guard let files = (withInputs.isEmpty ? doubtful : withInputs).max(by: { $0.count < $1.count }) else {
+            || possibleSamples.contains { Set($0.map(\.isVideo)).count > 1 }
+        if !hasSignsOfSamples || possibleSamples.isEmpty {
+            possibleSamples = Self.namesakesOfInputs(in: paths).filter(mayBeOneSample)
+        }
+        let withInputs = possibleSamples.filter { files in
+            files.contains { Self.inputSuffix(of: $0.role) != nil }
+        }
+        guard let files = (withInputs.isEmpty ? possibleSamples : withInputs).max(by: { $0.count < $1.count })
+        else {
             return
         }
 

@@ -6,6 +6,11 @@ import Media
 /// Finds files among the scored videos that are probably not generated samples, and the patterns that would exclude them.
 ///
 /// Nothing is excluded here: names can mislead, so the user decides.
+///
+/// Four kinds are looked for, each in an extension below: ground truth (`fox_gt` next to `fox_pred`), parts of a video
+/// (`fox_part1` next to `fox`), unfinished copies (`job_10` next to a longer `job_19`), and contact sheets that show the other
+/// videos side by side. All suspects of one kind form a `Doubt`, which becomes a warning or a question such as "3 of the 9 scored
+/// videos may be ground truth …; add --exclude '*_gt'".
 struct SuspectFiles {
     private struct Video {
         var path: String
@@ -30,10 +35,10 @@ struct SuspectFiles {
 
     /// - Parameter paths: the videos of each model.
     init(_ paths: [[String]]) {
-        for alikePaths in paths where alikePaths.count > 1 {
-            let root = Self.commonFolder(of: alikePaths)
-            models.append(videos.count..<videos.count + alikePaths.count)
-            videos += alikePaths.map { path in
+        for modelPaths in paths where modelPaths.count > 1 {
+            let root = Self.commonFolder(of: modelPaths)
+            models.append(videos.count..<videos.count + modelPaths.count)
+            videos += modelPaths.map { path in
                 let below = path.dropFirst(root.isEmpty ? 0 : root.count + 1)
                 let parts = String(below).withoutEnding.split(separator: "/").map(String.init)
                 return Video(path: path, root: root, parts: parts.isEmpty ? [path] : parts)
@@ -155,6 +160,8 @@ extension SuspectFiles {
         "results", "sample", "samples", "sampled", "rec", "recon", "reconstruction", "reconstructed", "ours",
     ]
 
+    /// Finds the videos whose paths have a *marker*, a word such as `gt` or `real`. A marker alone is not enough: the unmarked
+    /// videos must have the same names, or many videos must be marked unmistakably.
     private func groundTruth(in model: Range<Int>) -> Finding {
         let words = model.map { Self.words(videos[$0].parts.joined(separator: "/").lowercased()) }
         // A word that all names have, or one inside a prompt, marks nothing.
@@ -168,31 +175,31 @@ extension SuspectFiles {
         let marked = markers.indices.filter { markers[$0] != nil }
         let others = markers.indices.filter { markers[$0] == nil }
         guard !marked.isEmpty, !others.isEmpty else { return Finding() }
+        /// The words of a path without those for real and generated videos, so that `fox_gt` and `fox_pred` have the same key.
         func key(_ words: [String]) -> [String] {
             words.filter {
                 !Self.realWords.contains($0) && !Self.generatedWords.contains($0) && $0 != "ground"
             }
         }
         let markedKeys = Set(marked.map { key(words[$0]) })
-        let twinKeys = others.compactMap { index in
+        let counterpartKeys = others.compactMap { index in
             let unseeded = FileName.withoutSeed(videos[model.lowerBound + index].parts.joined(separator: "/"))
             return [key(words[index]), key(Self.words(unseeded.lowercased()))].first(
                 where: markedKeys.contains)
         }
-        let twins = Set(twinKeys)
-        let areTwins = 2 * twinKeys.count > others.count
+        let twins = Set(counterpartKeys)
+        let mostHaveCounterparts = 2 * counterpartKeys.count > others.count
         let areOthersGenerated = others.allSatisfy { !Self.generatedWords.isDisjoint(with: words[$0]) }
-        let areMany = marked.count > 1 && 10 * marked.count >= model.count
+        let areManyMarked = marked.count > 1 && 10 * marked.count >= model.count
         var finding = Finding()
         for index in marked {
             let video = videos[model.lowerBound + index]
             guard let marker = markers[index] else { continue }
             let isFolder = video.parts.dropLast().contains(marker)
-            guard
-                areTwins && twins.contains(key(words[index]))
-                    || areMany && Self.truthWords.contains(marker.lowercased())
-                    || areMany && isFolder && areOthersGenerated
-            else { continue }
+            let hasCounterpart = mostHaveCounterparts && twins.contains(key(words[index]))
+            let hasClearMarker =
+                Self.truthWords.contains(marker.lowercased()) || isFolder && areOthersGenerated
+            guard hasCounterpart || areManyMarked && hasClearMarker else { continue }
             finding.indices.append(model.lowerBound + index)
             if finding.patterns.count < Self.mostCandidates {
                 finding.patterns = (finding.patterns + Self.patterns(for: marker, in: video)).uniqued()
@@ -241,15 +248,16 @@ extension SuspectFiles {
                         folders.starts(with: videos[$0].parts.dropLast())
                     })
                 else { continue }
-                let rest = Self.words(String(video.name.trimmingPrefix(name)))
+                let extraWords = Self.words(String(video.name.trimmingPrefix(name)))
                 let between = folders.dropFirst(videos[whole].parts.count - 1)
                 func isPartWord(_ word: String) -> Bool { Self.partWords.contains(word.lowercased()) }
-                guard whole != index, !rest.isEmpty, rest.allSatisfy({ Int($0) != nil || isPartWord($0) })
+                guard whole != index, !extraWords.isEmpty,
+                    extraWords.allSatisfy({ Int($0) != nil || isPartWord($0) })
                 else {
                     continue
                 }
                 let folder = between.first { $0 != name && Self.words($0).contains(where: isPartWord) }
-                let word = rest.first(where: isPartWord)
+                let word = extraWords.first(where: isPartWord)
                 guard folder != nil || word != nil else { continue }
                 finding.indices.append(index)
                 if finding.patterns.count < Self.mostCandidates {
@@ -298,6 +306,7 @@ extension SuspectFiles {
             patterns: unfinished.sorted { $0.number < $1.number }.map { "*" + $0.ending }.uniqued())
     }
 
+    /// Whether each file is larger than the one before, and the last is over 30% larger than the first.
     private func isGrowing(_ copies: [Copy]) -> Bool {
         var sizes: [Int] = []
         for copy in copies {
@@ -350,9 +359,9 @@ extension SuspectFiles {
         let sorted = model.sorted { bytes[$0, default: 0] < bytes[$1, default: 0] }
         let middle = (sorted.count - 1) / 2
         let ordinary = sorted[(middle - 1)...].prefix(Self.comparedVideos)
-        let least = max(1, 19 * bytes[sorted[middle], default: 0] / 10)
+        let minimumBytes = max(1, 19 * bytes[sorted[middle], default: 0] / 10)
         let larger = sorted.suffix(Self.mostSheets + 1).filter { index in
-            bytes[index, default: 0] >= least
+            bytes[index, default: 0] >= minimumBytes
                 && ordinary.allSatisfy {
                     DuplicateVideos.compared(
                         videos[index].path, videos[$0].path, "has larger frames than", Self.hasLargerFrames)

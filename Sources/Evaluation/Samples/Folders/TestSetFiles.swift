@@ -3,6 +3,16 @@ import Media
 import Records
 
 /// The user's own input images or videos, from a folder or a manifest, with their prompts.
+///
+/// For example, a folder with `boats/sea.png` and a table that has the row `sea.png,a calm sea` gives the sample `boats/sea` with
+/// that prompt. `init(scanning:)` has the main steps:
+/// 1. `read` finds the samples, with a scan of the folder or from a manifest.
+/// 2. `addPrompts` joins them with the rows or lines of `--prompts`.
+/// 3. `finish` drops the files that a table of samples does not list, and counts all files.
+/// 4. Notes and warnings are collected.
+///
+/// `init(at:)` wraps this in a search for prompt files that the user has not named. Ambiguous files raise a *question*: an error
+/// that proposes options. Each proposal is *tried* by reading the folder again with it, so that only working ones are shown.
 package struct TestSetFiles: Sendable {
     package private(set) var samples: [Sample] = []
     package private(set) var counts = FileCounts(noun: "sample")
@@ -65,6 +75,7 @@ package struct TestSetFiles: Sendable {
         options.hasPattern = FieldPattern(testSet: path) != nil
         var scan = try read(path, &options)
         var absent = options.patterns(absentFrom: samples + excluded)
+        // `--include` may be meant for the generated videos. If it matches no file here, read the test set without it.
         if options.sharesPatterns, !absent.include.isEmpty, absent.include == options.include {
             var all = given
             all.include = []
@@ -75,7 +86,7 @@ package struct TestSetFiles: Sendable {
         if options.sharesPatterns { swap(&videoPatterns.exclude, &absent.exclude) }
         guard !samples.isEmpty else { throw options.nothingSelected(in: path, of: excluded) }
         for note in absent.unusedPatterns(among: []) { counts.note(.routine(note)) }
-        // A table that was merely found, and names none of the files, cannot say which of them are samples.
+        // If the table was found by the search and lists no files, frames or masks may still have been taken for samples.
         if let scan, !options.foundTables.isEmpty, !scan.hasListedFiles, samples.contains(where: \.hasPrompt)
         {
             try scan.requireSamples(among: samples, described: remarks.describedFiles)
@@ -179,16 +190,16 @@ package struct TestSetFiles: Sendable {
 
     /// Settles which files of a folder are samples, now that their prompts are known, and counts them.
     private mutating func finish(_ scan: inout FolderScan, _ options: InputOptions) throws {
-        var rowless: [Sample] = []
+        var samplesNotInTable: [Sample] = []
         if remarks.definesSamples || options.prompts != nil && options.prompts == options.table {
             let found = scan.foundFiles.subtracting(remarks.describedFiles)
             func hasNoRow(_ sample: Sample) -> Bool {
                 sample.prompt == nil && found.contains(sample.file ?? "")
             }
-            rowless = samples.filter(hasNoRow)
+            samplesNotInTable = samples.filter(hasNoRow)
             samples.removeAll(where: hasNoRow)
-            counts.samples -= rowless.count
-            scan.used.subtract(rowless.flatMap(\.files).map(scan.tree.relative))
+            counts.samples -= samplesNotInTable.count
+            scan.used.subtract(samplesNotInTable.flatMap(\.files).map(scan.tree.relative))
         }
         guard !samples.isEmpty else {
             throw TestSetError.empty(file: scan.tree.root, expected: "a file that has a row in its table")
@@ -206,7 +217,7 @@ package struct TestSetFiles: Sendable {
         }
         hasUnusedInputs = unused.contains(where: FolderKind.input.holds)
         if remarks.definesSamples || options.table != nil || scan.hasManifest {
-            unlistedFiles = files(among: unused, like: samples + rowless)
+            unlistedFiles = files(among: unused, like: samples + samplesNotInTable)
         }
     }
 
@@ -274,8 +285,12 @@ package struct TestSetFiles: Sendable {
         at pattern: FieldPattern, _ scan: inout FolderScan?, _ options: InputOptions
     ) throws {
         let values = samples.map { sample in
-            let usual = [FieldPattern.sample: sample.id.fileName, FieldPattern.category: sample.category]
-            return usual.merging(scan?.pattern?.reading(of: sample)?.values ?? [:]) { _, stated in stated }
+            let defaultValues = [
+                FieldPattern.sample: sample.id.fileName, FieldPattern.category: sample.category,
+            ]
+            return defaultValues.merging(scan?.pattern?.reading(of: sample)?.values ?? [:]) { _, stated in
+                stated
+            }
         }
         var join = TableJoin()
         var read: [String] = []
@@ -326,16 +341,18 @@ extension TestSetFiles {
     }
 
     private func noteOnMissingPrompts(at path: String, _ options: InputOptions) -> Note? {
-        let silent = samples.filter { !$0.hasPrompt }
-        guard let first = silent.first else { return nil }
-        let kind = ScoreFact.Kind.withoutPrompts(samples: silent.count, total: samples.count)
-        let lack = "\(path): \(kind.text()), such as \(first.id)"
-        guard options.needsPrompts else { return silent.count < samples.count ? .routine(lack) : nil }
+        let withoutPrompt = samples.filter { !$0.hasPrompt }
+        guard let first = withoutPrompt.first else { return nil }
+        let kind = ScoreFact.Kind.withoutPrompts(samples: withoutPrompt.count, total: samples.count)
+        let problem = "\(path): \(kind.text()), such as \(first.id)"
+        guard options.needsPrompts else {
+            return withoutPrompt.count < samples.count ? .routine(problem) : nil
+        }
 
         var advice = "add prompts with --prompts FILE"
         if let issue = first.promptIssue {
             advice = issue
-        } else if remarks.hasColumns, silent.count == samples.count {
+        } else if remarks.hasColumns, withoutPrompt.count == samples.count {
             advice = "name their column with --column prompt=HEADER, or \(advice)"
         } else if first.id.fileName.split(whereSeparator: " _-".contains).count(where: {
             $0.allSatisfy(\.isLetter)
@@ -345,7 +362,8 @@ extension TestSetFiles {
                 "if the file names are the prompts, add --prompts \(InputOptions.promptsInFileNames) (\(outcome))"
         }
         return .fact(
-            ScoreFact(kind, metrics: [], note: "\(lack), and will be generated from empty text; \(advice)"))
+            ScoreFact(kind, metrics: [], note: "\(problem), and will be generated from empty text; \(advice)")
+        )
     }
 }
 

@@ -1,6 +1,9 @@
 import Files
 
 // Matches the videos of one model with the samples of `--prompts` and `--images`.
+//
+// For example, `fox_seed0.mp4` matches the row `fox,a fox runs,fox.png` of a prompt table, and gets that prompt and image. Each
+// prompt or image is stored with its *origin*, the evidence for it: stated by a table, found by an equal name, or guessed.
 extension VideoSet {
     /// Gives each video its prompt and input image. A video is looked up in the list of prompts, whose row names the image.
     /// Failing that, it is looked up among the images, and gets that image's row. It is matched with both separately only if
@@ -41,8 +44,9 @@ extension VideoSet {
         }
         for note in try MomentPlacement(in: &listed, fields: [\.reference]).warnings { counts.note(note) }
         for index in samples.indices { samples[index].reference = listed[index].reference }
-        SourceVideoGroup.join(&samples) {
-            $0.row.moment?.certainty ?? .faint > .faint ? $0.row.listedName : nil
+        SourceVideoGroup.join(&samples) { video in
+            let certainty = video.row.moment?.certainty ?? .faint
+            return certainty > .faint ? video.row.listedName : nil
         }
     }
 
@@ -124,18 +128,20 @@ extension VideoSet {
         }
     }
 
+    /// Gives each video its input image. There are two ways to find it: the prompt row of the video names it, or the image is
+    /// named like the video. If the rows are certain and cover most videos, they win over names that contradict them.
     private mutating func add(_ pictures: [InputSource.Picture], in source: InputSource) throws {
         let videos = source.indices.map { samples[$0] }
         let listed = ImageFiles(videos.contains { $0.row.imageName != nil } ? pictures.map(\.path) : [])
-        let ofRows = videos.map { listed.path(named: $0.row.imageName) ?? given.image(inRowOf: $0) }
-        let areRowsEnough = 2 * ofRows.count { $0 != nil } > videos.count
+        let imagesByRow = videos.map { listed.path(named: $0.row.imageName) ?? given.image(inRowOf: $0) }
+        let mostRowsHaveImages = 2 * imagesByRow.count { $0 != nil } > videos.count
         func takeImagesOfRows() {
-            for case (let index, let path?) in zip(source.indices, ofRows) {
+            for case (let index, let path?) in zip(source.indices, imagesByRow) {
                 let origin = given.isJoinGuessed ? .guessed : samples[index].row.origins[.prompt]
                 samples[index].link(.image, to: path, origin)
             }
         }
-        if !given.isJoinGuessed, !ofRows.contains(nil) { return takeImagesOfRows() }
+        if !given.isJoinGuessed, !imagesByRow.contains(nil) { return takeImagesOfRows() }
 
         let names = pictures.map(\.name)
         let matching: SampleMatching
@@ -143,7 +149,7 @@ extension VideoSet {
             matching = try SampleMatching(
                 videos, with: names.map { .init($0) }, for: .images, by: given.choice)
         } catch {
-            if areRowsEnough { return takeImagesOfRows() }
+            if mostRowsHaveImages { return takeImagesOfRows() }
             guard source.isOfOneSample else {
                 let text = error.text(source.path, .images) { choice in
                     try? SampleMatching(videos, with: names.map { .init($0) }, for: .images, by: choice)
@@ -155,13 +161,13 @@ extension VideoSet {
                 "\(source.path): found \(pictures.count) images for one sample, such as \(names[0]) and \(names[1]); "
                     + "use a pattern that fits only the input image")
         }
-        let ofNames = matching.partners.map { $0.count == 1 ? pictures[$0[0]].path : nil }
-        let contradictsRows = zip(ofRows, ofNames).contains { $0 != nil && $0 != $1 }
-        if areRowsEnough, contradictsRows, !given.isJoinGuessed { return takeImagesOfRows() }
+        let imagesByName = matching.partners.map { $0.count == 1 ? pictures[$0[0]].path : nil }
+        let contradictsRows = zip(imagesByRow, imagesByName).contains { $0 != nil && $0 != $1 }
+        if mostRowsHaveImages, contradictsRows, !given.isJoinGuessed { return takeImagesOfRows() }
 
         let ids = videos.map(\.id)
         let origins = matching.origins(of: ids, by: given.choice)
-        for case (let video, let path?) in ofNames.enumerated() {
+        for case (let video, let path?) in imagesByName.enumerated() {
             samples[source.indices[video]].link(.image, to: path, origins[video])
         }
         counts.add(
@@ -172,7 +178,8 @@ extension VideoSet {
     /// Completes the videos that the list does not fit from the rows of their images. Returns whether all of them have one.
     private mutating func takeRowsOfImages() -> Bool {
         guard let list = given.prompts, samples.allSatisfy({ $0.promptIssue != nil }) else { return false }
-        // If numbered videos merely end early, a failed job may have shifted the later numbers.
+        // Videos 0 to 8 for images 0 to 9 may lack the last sample. But job 4 may also have failed, so that all later videos
+        // have the number of another image. Rows that were joined by position would then be wrong.
         let images = Set(samples.compactMap(\.image))
         let mayHaveMoved =
             given.choice != .name && images == Set(given.samples.prefix(images.count).compactMap(\.image))

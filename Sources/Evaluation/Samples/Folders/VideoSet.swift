@@ -1,10 +1,17 @@
 import Files
 import Foundation
-import Glibc
 import Hashing
 import Media
 
 /// Finished videos to score: files, folders or patterns, with optional prompts and input images.
+///
+/// For `score a b --prompts list.txt`, reading takes three steps:
+/// 1. The arguments are divided into models, here the folders `a` and `b`. Each model is read as a `VideoSet` of its own.
+/// 2. Each video gets its prompt and input image (`addInputs`).
+/// 3. The videos of all models are grouped by sample (`gather`), so that `a/fox_seed0.mp4` and `b/fox_seed1.mp4` are both videos
+///    of the sample `fox`. `table` then has one row for each video.
+///
+/// Ambiguous files raise a *question*: an error that proposes options, each of which has been tried by reading the files again.
 package struct VideoSet: Sendable {
     /// A sample for each video, or for each group of videos once they are grouped by sample.
     package internal(set) var samples: [Sample] = []
@@ -80,7 +87,7 @@ package struct VideoSet: Sendable {
             unmatchedImages = folders[0].given.unmatchedImages
         }
         if let unmatchedImages, !options.checksFrames { throw unmatchedImages }
-        // First frames may still find each video's image, and so its row.
+        // Prompts that match no name are no error yet if comparing first frames can still find each video's image and its row.
         let mayFindRows = unmatchedImages != nil || options.checksFrames && !given.samples.isEmpty
         if !mayFindRows, folders.allSatisfy({ $0.given.unmatchedPrompts != nil }),
             let error = folders[0].given.unmatchedPrompts
@@ -197,7 +204,8 @@ extension VideoSet {
     private mutating func add(_ words: [String], for purpose: FolderScan.Purpose) throws {
         let paths = try words.flatMap(PathPattern.paths)
         let videos = Set(paths.filter { FileKind(path: $0) == .video }.map(\.withoutEnding))
-        var (known, files): (Set<Data>, Set<String>) = ([], [])
+        var earlierPaths: Set<Data> = []
+        var files: Set<String> = []
         for path in paths {
             let count = samples.count
             // Among videos, as in `videos/*`, texts may be their prompts.
@@ -231,22 +239,23 @@ extension VideoSet {
                 excluded += options.select(from: &added, below: path.parentFolder, &counts)
                 samples.replaceSubrange(count..., with: added)
             }
-            removeRepeated(known, from: count)
-            known.formUnion(samples[count...].compactMap(\.video).map { Data($0.standardizedPath.utf8) })
+            removeRepeated(earlierPaths, from: count)
+            earlierPaths.formUnion(
+                samples[count...].compactMap(\.video).map { Data($0.standardizedPath.utf8) })
         }
-        takeWhatLiesBeside(files)
+        addInputsFromSameFolder(files)
         DuplicateVideos.remove(from: &samples, &counts)
     }
 
     /// Gives files that are named one by one the prompts, images and manifest rows that they would have if their folder were
     /// named. Texts and still images among the videos are removed.
-    private mutating func takeWhatLiesBeside(_ files: Set<String>) {
+    private mutating func addInputsFromSameFolder(_ files: Set<String>) {
         func path(_ index: Int) -> String { samples[index].video ?? "" }
         let hasVideos = samples.indices.contains { FileKind(path: path($0)) == .video }
         let folders = Dictionary(grouping: samples.indices.filter { files.contains(path($0)) }) {
             path($0).parentFolder
         }
-        var others: Set<Int> = []
+        var nonVideos: Set<Int> = []
         for (folder, indices) in folders.sorted(by: { $0.key < $1.key }) {
             let names = indices.map { path($0).fileName }.filter { FileKind(path: $0) != .text }
             // If the folder cannot be listed, its videos stay as they are.
@@ -261,7 +270,7 @@ extension VideoSet {
                 if hasVideos, kind == .text || kind == .image && (try? MediaContents(of: file)) != .video {
                     let isUsed = scan.used.contains(file.fileName)
                     counts.dismiss(file, as: isUsed ? nil : kind == .text ? .text : .picture)
-                    others.insert(index)
+                    nonVideos.insert(index)
                 } else if var sample = found[file.fileName] {
                     (sample.id, sample.video) = (samples[index].id, file)
                     sample.image = sample.image.map { file.resolving($0.fileName) }
@@ -274,7 +283,7 @@ extension VideoSet {
                 takeRows(of: scan.tree.absolute(name), for: indices)
             }
         }
-        samples = samples.indices.filter { !others.contains($0) }.map { samples[$0] }
+        samples = samples.indices.filter { !nonVideos.contains($0) }.map { samples[$0] }
     }
 
     /// Fills in videos from their rows in a manifest. They keep their ids and stay one model, whatever the manifest calls them.
@@ -316,48 +325,6 @@ extension VideoSet {
             samples.remove(at: index)
             counts.dismiss(video, as: .duplicate)
             counts.note(.routine("\(video) is given twice and counted once"))
-        }
-    }
-}
-
-/// Expands shell wildcards, for shells and callers that do not.
-enum PathPattern {
-    /// The path itself, or those that match the pattern. Throws: `TestSetError` for none.
-    static func paths(_ word: String) throws -> [String] {
-        guard PathKind(at: word) == nil else { return [word] }
-        let matches = matches(word)
-        guard !matches.isEmpty else {
-            throw TestSetError.unreadable(
-                file: word,
-                reason: hasWildcards(word) ? "no file matches this pattern" : "no such file or folder")
-        }
-        return matches.sorted(by: NaturalOrder.precedes)
-    }
-
-    static func hasWildcards(_ word: String) -> Bool { word.contains { "*?[".contains($0) } }
-
-    /// A pattern that matches only this text.
-    static func escaped(_ text: String) -> String {
-        text.map { "*?[\\".contains($0) ? "\\\($0)" : "\($0)" }.joined()
-    }
-
-    private static func matches(_ pattern: String) -> [String] {
-        guard let first = pattern.firstIndex(where: { "*?[".contains($0) }) else { return [] }
-        // These folders are recorded as inputs, because a new file in any of them may match too.
-        let start = pattern[..<first].lastIndex(of: "/") ?? pattern.startIndex
-        for end in pattern.indices[start...] where pattern[end] == "/" || end == pattern.startIndex {
-            for folder in glob(String(pattern[..<end])) { FileDigests.current.see(folder) }
-        }
-        return glob(pattern)
-    }
-
-    private static func glob(_ pattern: String) -> [String] {
-        guard !pattern.isEmpty else { return [""] }
-        var result = glob_t()
-        defer { globfree(&result) }
-        guard Glibc.glob(pattern, 0, nil, &result) == 0 else { return [] }
-        return (0..<Int(result.gl_pathc)).compactMap { index in
-            result.gl_pathv[index].map { String(cString: $0) }
         }
     }
 }

@@ -1,6 +1,9 @@
 /// The key and the seed that one matching rule derives from each name. Names with equal keys belong to the same sample.
 ///
 /// Both arrays are indexed like `Matcher.items`. A negative value means that the name has no key or no seed.
+///
+/// For example, the rule that splits off seeds gives `cat_seed1.mp4` and `cat.png` the same key, which stands for "cat". The
+/// video also gets the seed 1. The two names come from different lists (videos and images), so they form a pair.
 struct Columns {
     var keys: [Int32]
     var seeds: [Int32]
@@ -33,13 +36,13 @@ struct Columns {
     func pairs(_ items: [Matcher.Item], shares: Bool) -> [Pair]? {
         var pairs: [Pair] = []
         for (one, other) in groups(items) {
-            guard unclear(one, among: other, items, shares: false).isEmpty,
-                unclear(other, among: one, items, shares: shares).isEmpty
+            guard ambiguousNames(one, among: other, items, shares: false).isEmpty,
+                ambiguousNames(other, among: one, items, shares: shares).isEmpty
             else { return nil }
             let bySeed = other.count > 1 ? Dictionary(grouping: other) { seeds[$0] } : [:]
             for name in one {
-                let isAny = seeds[name] < 0 || other.count == 1
-                let partners = isAny ? Array(other) : (bySeed[seeds[name]] ?? []) + (bySeed[-1] ?? [])
+                let fitsEverySeed = seeds[name] < 0 || other.count == 1
+                let partners = fitsEverySeed ? Array(other) : (bySeed[seeds[name]] ?? []) + (bySeed[-1] ?? [])
                 pairs += partners.lazy.filter { fit(name, $0) }.map { Pair(one: name, other: $0) }
             }
         }
@@ -47,29 +50,32 @@ struct Columns {
     }
 
     /// Returns the members of `names` that are ambiguous, because several of `others` fit them and have the same seed.
-    func unclear(
+    func ambiguousNames(
         _ names: ArraySlice<Int>, among others: ArraySlice<Int>, _ items: [Matcher.Item], shares: Bool
     ) -> [Int] {
         guard others.count > 1 else { return [] }
         let canShare = shares && items[others[others.startIndex]].list == 0
-        var first: [Int32: Int] = [:]
-        var doubles: Set<Int32> = []
+        var firstNameBySeed: [Int32: Int] = [:]
+        var repeatedSeeds: Set<Int32> = []
         for name in others {
-            let known = first[seeds[name]] ?? name
-            first[seeds[name]] = known
+            let known = firstNameBySeed[seeds[name]] ?? name
+            firstNameBySeed[seeds[name]] = known
             if known != name, !canShare || items[known].leaf != items[name].leaf {
-                doubles.insert(seeds[name])
+                repeatedSeeds.insert(seeds[name])
             }
         }
-        guard !doubles.isEmpty else { return [] }
-        return names.filter { seeds[$0] < 0 || doubles.contains(seeds[$0]) || doubles.contains(-1) }
+        guard !repeatedSeeds.isEmpty else { return [] }
+        return names.filter {
+            seeds[$0] < 0 || repeatedSeeds.contains(seeds[$0]) || repeatedSeeds.contains(-1)
+        }
     }
 }
 
 extension ArraySlice<Int> {
     /// Splits the slice into runs of neighbours that belong together.
     fileprivate func runs(_ belong: (Int, Int) -> Bool) -> [ArraySlice<Int>] {
-        var (runs, start): ([ArraySlice<Int>], Int) = ([], startIndex)
+        var runs: [ArraySlice<Int>] = []
+        var start = startIndex
         for index in indices where index + 1 == endIndex || !belong(self[index], self[index + 1]) {
             runs.append(self[start...index])
             start = index + 1

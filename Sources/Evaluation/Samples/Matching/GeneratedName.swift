@@ -47,10 +47,10 @@ struct GeneratedName {
         return nil
     }
 
-    /// Removes the hashes from the paths of generated videos in several lists, leaving `<sample>-seed<N>`.
+    /// Removes the hashes from the paths of generated videos, so that `fox-1a2b3c4d-seed0.mp4` can be matched with `fox.png`.
     ///
-    /// Other programs write numbers and hashes into names too. So one stays if it tells two videos of a list apart, or if
-    /// another file has it in its name.
+    /// Other programs also write numbers and hashes into names, where they may identify the sample. So a hash is kept if two
+    /// videos of a list differ only in it, or if another file, such as `fox-1a2b3c4d.png`, has it too.
     static func withoutHashes(_ lists: [[String?]]) -> [[String?]] {
         let parsed = lists.map { paths in paths.map { $0.flatMap(GeneratedName.init) } }
         let generated = parsed.map { $0.compactMap(\.self) }

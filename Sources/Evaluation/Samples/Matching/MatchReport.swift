@@ -2,6 +2,9 @@ import Files
 import Records
 
 /// Describes for the user how prompts, images or reference videos were matched with videos, and what was left over.
+///
+/// An example is `prompts.txt: 9 of 10 videos have a prompt, by file name; 1 has none, such as fox`. The extensions below word
+/// the matching rules and the errors of a failed match.
 package struct MatchReport: Sendable, Hashable {
     private var source: String
     /// The option's value that leads to `source`; nil for a file that was found.
@@ -9,8 +12,8 @@ package struct MatchReport: Sendable, Hashable {
     let use: SampleMatching.Use
     private(set) var rule: SampleMatching.Rule?
     private var videos: Int
-    /// The videos without a file. `unused` has the files without a video.
-    private var without: [String] = []
+    private var videosWithoutFile: [String] = []
+    /// The files that match no video.
     private var unused: [String]
     private var example: String?
     /// Further assumptions that were made about the files.
@@ -21,9 +24,12 @@ package struct MatchReport: Sendable, Hashable {
     package init(
         _ matching: SampleMatching, source: String, use: SampleMatching.Use, videos: [String], files: [String]
     ) {
-        (self.source, self.use, rule, self.videos) = (source, use, matching.rule, videos.count)
+        self.source = source
+        self.use = use
+        rule = matching.rule
+        self.videos = videos.count
         owner = use.owner
-        without = matching.left[0].map { videos[$0] }
+        videosWithoutFile = matching.left[0].map { videos[$0] }
         unused = matching.left[1].map { files[$0] }
         // The example comes from the middle, because the first pair is right under almost any wrong order.
         example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map {
@@ -41,7 +47,7 @@ package struct MatchReport: Sendable, Hashable {
             joined.argument ?? joined.source + (files.count > 1 ? " and \(files.count - 1) more" : "")
         joined.example = nil
         joined.videos = reports.map(\.videos).reduce(0, +)
-        joined.without = reports.flatMap(\.without)
+        joined.videosWithoutFile = reports.flatMap(\.videosWithoutFile)
         joined.unused = files.flatMap { models in
             let unusedByEach = models.map { Set($0.unused) }
             return models[0].unused.filter { name in unusedByEach.allSatisfy { $0.contains(name) } }
@@ -53,19 +59,23 @@ package struct MatchReport: Sendable, Hashable {
     package var text: String? {
         // A single prompt next to a single video needs no explanation.
         let isPlain = rule == .name || rule == .order && use == .prompts && videos == 1
-        guard !isPlain || !without.isEmpty || !unused.isEmpty || !remarks.isEmpty else { return nil }
+        guard !isPlain || !videosWithoutFile.isEmpty || !unused.isEmpty || !remarks.isEmpty else {
+            return nil
+        }
         func examples(_ names: [String]) -> String {
             ", such as " + names.uniqued().prefix(2).map { String($0.prefix(60)) }.joined(separator: " and ")
         }
         let count =
-            without.isEmpty
+            videosWithoutFile.isEmpty
             ? CountText.text(videos, "\(owner) has", "\(owner)s have")
-            : "\(videos - without.count) of \(videos) \(owner)s have"
+            : "\(videos - videosWithoutFile.count) of \(videos) \(owner)s have"
         var parts = ["\(source): \(count) \(use.noun == "image" ? "an" : "a") \(use.noun)"]
         if let rule { parts[0] += ", \(rule.text)" }
         if let example, rule?.isExact == false { parts[0] += " (\(example))" }
-        if !without.isEmpty {
-            parts.append(CountText.text(without.count, "has none", "have none") + examples(without))
+        if !videosWithoutFile.isEmpty {
+            parts.append(
+                CountText.text(videosWithoutFile.count, "has none", "have none") + examples(videosWithoutFile)
+            )
         }
         if !unused.isEmpty {
             parts.append(

@@ -1,5 +1,13 @@
 /// The matcher's entry point, and its rules for numbered names: lists that count from different numbers, and matching by
 /// position.
+///
+/// `match` first tries the rules that compare words (`steps`). The rest of this file handles what they cannot:
+/// - Shifted numbers: videos `0`…`3` and images `1`…`4` are probably the same four samples, although three numbers are equal.
+/// - Different seeds: `cat_seed1` and `cat_seed2` of two models are the same sample, but no pair of videos.
+/// - Position: equally long lists of numbered names without a common number are paired in order.
+///
+/// Names are indices into `items`. `Columns` holds a key and a seed for each name, and names with equal keys are one sample.
+/// `Found` is the best match so far.
 extension Matcher {
     mutating func match(_ choice: SampleMatching.Choice?) throws(SampleMatching.Failure) -> SampleMatching {
         guard !lists.contains(where: \.isEmpty) else {
@@ -7,39 +15,43 @@ extension Matcher {
         }
         var found = choice == .order ? equalNames() : steps()
         if choice == .order {
-            if let columns = restInOrder(after: found) { take(columns, as: .order, &found) }
+            if let columns = restInOrder(after: found) { adopt(columns, as: .order, &found) }
         } else {
             try addPromptsInNames(to: &found)
-            if choice == nil, let columns = try recounted(found) { take(columns, as: .shift, &found) }
+            if choice == nil, let columns = try keysForShiftedNumbers(found) {
+                adopt(columns, as: .shift, &found)
+            }
             try refuseAmbiguity(found)
         }
         // Two models may share their seeds while a third has others.
-        let hasLonelyModel =
+        let hasUnmatchedModel =
             use == .models && lists.contains { list in !list.contains { found.partners.has($0) } }
-        if hasLonelyModel || found.rule == nil && use == .joined, let columns = sameSamples() {
+        if hasUnmatchedModel || found.rule == nil && use == .joined, let columns = sameSamples() {
             return result(.samples, columns, [])
         }
         if found.rule == nil,
             let columns = (choice == .order ? nil : countedInOrder())
                 ?? linesForSeeds(isAsked: choice == .order)
         {
-            take(columns, as: .order, &found)
+            adopt(columns, as: .order, &found)
         }
-        let lonely = lists.filter { list in !list.contains { found.partners.has($0) } }
-        guard lonely.isEmpty || use == .beside else { throw .nothing(lonely.map(example)) }
+        let unmatchedLists = lists.filter { list in !list.contains { found.partners.has($0) } }
+        guard unmatchedLists.isEmpty || use == .beside else { throw .nothing(unmatchedLists.map(example)) }
         if use == .models {
             if found.rule == .name || found.rule == .words {
                 found.columns = withSeeds(found) ?? found.columns
             }
-            found.columns = apart(found.columns)
+            found.columns = separatingUnsharedNumbers(found.columns)
         }
         return result(found.rule, found.columns, found.pairs)
     }
 
     /// Adopts a match that follows from numbers or positions, unless it is ambiguous or the prompts contradict it.
-    private func take(_ columns: Columns, as rule: SampleMatching.Rule, _ found: inout Found) {
+    private func adopt(_ columns: Columns, as rule: SampleMatching.Rule, _ found: inout Found) {
         guard let pairs = columns.pairs(items, shares: use.sharesFiles), promptsAgree(pairs) else { return }
-        (found.rule, found.columns, found.pairs) = (rule, columns, pairs)
+        found.rule = rule
+        found.columns = columns
+        found.pairs = pairs
         found.partners = Partners(pairs, items, lists: lists.count)
     }
 
@@ -81,45 +93,47 @@ extension Matcher {
         func refuse(_ name: Int, _ rivals: [Int]) throws(SampleMatching.Failure) {
             throw .ambiguous(items[name].name.text, rivals.sorted().map { items[$0].name.text })
         }
-        for (columns, begun) in found.unclear {
+        for (columns, truncatedNames) in found.ambiguousSteps {
             // Only the first ambiguity is reported, ordered by the pair of lists and then by position.
             var first: (order: [Int], name: Int, rivals: [Int])?
             for (one, other) in columns.groups(items) {
                 for (names, others) in [(one, other), (other, one)] {
                     let lists = [names, others].map { items[$0[$0.startIndex]].list }
-                    let free = others.filter { !found.partners.has($0, in: lists[0]) }
-                    guard free.count > 1 else { continue }
-                    let byFolder = Dictionary(grouping: free) {
-                        found.hasClasses ? items[$0].innerFolder : []
+                    let unmatched = others.filter { !found.partners.has($0, in: lists[0]) }
+                    guard unmatched.count > 1 else { continue }
+                    let byFolder = Dictionary(grouping: unmatched) {
+                        found.matchesWithinFolders ? items[$0].innerFolder : []
                     }
-                    for name in columns.unclear(names, among: others, items, shares: use.sharesFiles)
+                    for name in columns.ambiguousNames(names, among: others, items, shares: use.sharesFiles)
                     where !found.partners.has(name, in: lists[1]) {
                         let nearest = others.first { columns.fit(name, $0) } ?? name
                         let order = lists.sorted() + (lists[0] < lists[1] ? [name] : [nearest, 1, name])
                         if let first, first.order.lexicographicallyPrecedes(order) { continue }
-                        let folder = found.hasClasses ? items[name].innerFolder : []
-                        let near = folder.isEmpty ? free : (byFolder[folder] ?? []) + (byFolder[[]] ?? [])
+                        let folder = found.matchesWithinFolders ? items[name].innerFolder : []
+                        let near =
+                            folder.isEmpty ? unmatched : (byFolder[folder] ?? []) + (byFolder[[]] ?? [])
                         let rivals = near.filter { columns.fit(name, $0) }
                         if rivals.count > 1 { first = (order, name, rivals) }
                     }
                 }
             }
             if let first { try refuse(first.name, first.rivals) }
-            for (name, texts) in begun {
-                let free = texts.filter { text in
+            for (name, texts) in truncatedNames {
+                let unmatched = texts.filter { text in
                     !found.partners.has(text, in: items[name].list)
-                        && !(found.hasClasses && shareFolder(name, text) == false)
+                        && !(found.matchesWithinFolders && shareFolder(name, text) == false)
                 }
-                if free.count > 1, !found.partners.has(name, in: items[free[0]].list) {
-                    try refuse(name, free)
+                if unmatched.count > 1, !found.partners.has(name, in: items[unmatched[0]].list) {
+                    try refuse(name, unmatched)
                 }
             }
         }
     }
 }
 
-/// The numbers of one series in one list, and perhaps in folders of one name.
-private struct Count {
+/// The names of one list that differ only in their last number, such as `clip_1` and `clip_2`. If names are matched within
+/// folders, each folder has a series of its own.
+private struct NumberedNames {
     var list: Int
     var series: Series
     /// The first name of each number.
@@ -132,8 +146,8 @@ extension Matcher {
     /// already mean the same sample.
     ///
     /// - Throws: `SampleMatching.Failure.numbering` where that cannot be told.
-    private func recounted(_ found: Found) throws(SampleMatching.Failure) -> Columns? {
-        struct Home: Hashable {
+    private func keysForShiftedNumbers(_ found: Found) throws(SampleMatching.Failure) -> Columns? {
+        struct SeriesKey: Hashable {
             var list: Int
             var series: Series
             var folder: [Word]
@@ -143,61 +157,67 @@ extension Matcher {
                 ? texts(list, .number, plain: false)
                 : items[lists[list]].map { $0.read(plain: found.plain[list]).words }
         }
-        var (numbers, counts): ([Home: Int], [Count]) = ([:], [])
-        let homes = items.indices.map { name -> (count: Int, number: Int)? in
+        // Step 1: sort the names into series, such as `clip_N` of list 0. `numbers` gives the index of each series in `counts`.
+        var numbers: [SeriesKey: Int] = [:]
+        var counts: [NumberedNames] = []
+        let positions = items.indices.map { name -> (count: Int, number: Int)? in
             guard let (series, word) = Series.reading(words[name]), let number = vocabulary.value(word) else {
                 return nil
             }
             let list = items[name].list
-            let home = Home(
-                list: list, series: series, folder: found.hasClasses ? items[name].innerFolder : [])
-            let index = numbers[home] ?? counts.count
+            let seriesKey = SeriesKey(
+                list: list, series: series, folder: found.matchesWithinFolders ? items[name].innerFolder : [])
+            let index = numbers[seriesKey] ?? counts.count
             if index == counts.count {
-                numbers[home] = index
-                counts.append(Count(list: list, series: series))
+                numbers[seriesKey] = index
+                counts.append(NumberedNames(list: list, series: series))
             }
             if counts[index].names[number] == nil { counts[index].names[number] = name }
             counts[index].first = min(counts[index].first, number)
             return (index, number)
         }
         let main = lists.enumerated().map { list, names in
-            Series.main(of: words[names]).flatMap { numbers[Home(list: list, series: $0, folder: [])] }
+            Series.main(of: words[names]).flatMap { numbers[SeriesKey(list: list, series: $0, folder: [])] }
         }
-        var links: Set<Pair> = []
+        // Step 2: find the series that correspond to each other, and among them those that a shift would match better.
+        var linkedSeries: Set<Pair> = []
         for pair in found.pairs {
-            if let one = homes[pair.one]?.count, let other = homes[pair.other]?.count {
-                links.insert(Pair(one: one, other: other))
+            if let one = positions[pair.one]?.count, let other = positions[pair.other]?.count {
+                linkedSeries.insert(Pair(one: one, other: other))
             }
         }
         if found.pairs.isEmpty {
             for (index, one) in main.enumerated() {
                 for other in main[(index + 1)...] {
-                    if let one, let other { links.insert(Pair(one: one, other: other)) }
+                    if let one, let other { linkedSeries.insert(Pair(one: one, other: other)) }
                 }
             }
         }
-        let doubts = links.sorted { ($0.one, $0.other) < ($1.one, $1.other) }.compactMap { link in
-            Doubt(counts[link.one], counts[link.other], isFound: !found.pairs.isEmpty).map { (link, $0) }
+        let shifts = linkedSeries.sorted { ($0.one, $0.other) < ($1.one, $1.other) }.compactMap { link in
+            PossibleShift(counts[link.one], counts[link.other], hasPairs: !found.pairs.isEmpty).map {
+                (link, $0)
+            }
         }
-        guard !doubts.isEmpty else { return nil }
+        guard !shifts.isEmpty else { return nil }
+        // Step 3: shift if only the main series are affected and they count the same samples. Otherwise the user must decide.
         let mains = main.compactMap(\.self)
         if !use.isStrict, mains.count == lists.count,
-            doubts.allSatisfy({ mains.contains($0.0.one) && mains.contains($0.0.other) }),
+            shifts.allSatisfy({ mains.contains($0.0.one) && mains.contains($0.0.other) }),
             Self.areSame(mains.map { counts[$0] })
         {
             var columns = found.columns
             var keys: [Int: Int32] = [:]
             let next = (columns.keys.max() ?? -1) + 1
-            for (name, home) in homes.enumerated() {
-                guard let home, home.count == main[items[name].list] else { continue }
-                let index = home.number - counts[home.count].first
+            for (name, position) in positions.enumerated() {
+                guard let position, position.count == main[items[name].list] else { continue }
+                let index = position.number - counts[position.count].first
                 if keys[index] == nil { keys[index] = next + Int32(keys.count) }
                 columns.keys[name] = keys[index] ?? -1
                 columns.seeds[name] = items[name].read(plain: found.plain[items[name].list]).seed ?? -1
             }
             if columns.pairs(items, shares: use.sharesFiles) != nil { return columns }
         }
-        if let names = doubts.lazy.compactMap(\.1.example).first {
+        if let names = shifts.lazy.compactMap(\.1.example).first {
             let texts = names.map { items[$0].name.text }
             throw .numbering(texts[0], same: texts[1], neighbour: texts[2])
         }
@@ -205,29 +225,29 @@ extension Matcher {
     }
 
     /// Whether all count the same samples, or one of them holds those of all others.
-    private static func areSame(_ counts: [Count]) -> Bool {
+    private static func areSame(_ counts: [NumberedNames]) -> Bool {
         let numbers = counts.map { count in Set(count.names.keys.map { $0 - count.first }) }
         guard !numbers.allSatisfy({ $0 == numbers[0] }) else { return true }
         let all = numbers.reduce(into: Set()) { $0.formUnion($1) }
         return counts.allSatisfy { $0.first == 0 || $0.first == 1 } && numbers.contains(all)
     }
 
-    /// Two lists whose equal numbers may be different samples.
-    private struct Doubt {
+    /// Two series in which more names match after shifting the numbers than without, such as 0…3 and 1…4.
+    private struct PossibleShift {
         /// A name, the other list's name with the same number, and the one at the same position. It is nil if no numbers are
         /// equal.
         var example: [Int]?
 
-        /// Returns nil if there is no doubt.
-        init?(_ one: Count, _ other: Count, isFound: Bool) {
+        /// Returns nil if nothing suggests a shift.
+        init?(_ one: NumberedNames, _ other: NumberedNames, hasPairs: Bool) {
             let distance = other.first - one.first
-            let (few, many, way) =
+            let (few, many, offset) =
                 one.names.count <= other.names.count ? (one, other, distance) : (other, one, -distance)
             let equal = few.names.keys.filter { many.names[$0] != nil }
             if one.series == other.series, areParts(one.names.keys, other.names.keys) { return nil }
-            let moved = few.names.keys.count { many.names[$0 + way] != nil }
-            guard moved > max(1, equal.count),
-                Set([one.first, other.first]) == [0, 1] || !isFound && equal.isEmpty
+            let matchesAfterShift = few.names.keys.count { many.names[$0 + offset] != nil }
+            guard matchesAfterShift > max(1, equal.count),
+                Set([one.first, other.first]) == [0, 1] || !hasPairs && equal.isEmpty
             else { return nil }
             guard let number = equal.min(), let name = one.names[number], let same = other.names[number]
             else { return }
@@ -250,7 +270,8 @@ extension Matcher {
     /// Returns keys for lists that have the same samples with different seeds, or nil unless some sample has a certain seed in
     /// every list.
     private func sameSamples() -> Columns? {
-        var (columns, keys): (Columns, [[Word]: Int32]) = (Columns(count: items.count), [:])
+        var columns = Columns(count: items.count)
+        var keys: [[Word]: Int32] = [:]
         for (name, item) in items.enumerated() {
             let words = item.read(plain: false).words
             if keys[words] == nil { keys[words] = Int32(keys.count) }
@@ -277,23 +298,29 @@ extension Matcher {
         return nil
     }
 
-    /// Splits a sample into one for each number if one list has a single possible seed for it and another has several. The
-    /// single video would otherwise be paired with all of them. Nothing is split for a list that has one video for most
-    /// samples.
-    private func apart(_ columns: Columns) -> Columns {
+    /// Takes final numbers back as part of the sample's name where reading them as seeds would give wrong pairs.
+    ///
+    /// If one model has `cat_1` and another `cat_1` and `cat_2`, the single video would be paired with both. So `cat_1` and
+    /// `cat_2` become two samples. This is not done for a model that has only one video for at least half of its samples.
+    private func separatingUnsharedNumbers(_ columns: Columns) -> Columns {
         var counts: [Int32: [Int: Int]] = [:]
         for (name, key) in columns.keys.enumerated()
         where columns.seeds[name] >= 0 && !items[name].hasCertainSeed {
             counts[key, default: [:]][items[name].list, default: 0] += 1
         }
-        var lone: [Int: [Int32]] = [:]
+        var keysWithOneVideo: [Int: [Int32]] = [:]
         for (key, countsOfKey) in counts where countsOfKey.values.contains(where: { $0 > 1 }) {
-            for (list, count) in countsOfKey where count == 1 { lone[list, default: []].append(key) }
+            for (list, count) in countsOfKey where count == 1 {
+                keysWithOneVideo[list, default: []].append(key)
+            }
         }
-        let few = lone.filter { list, keys in 2 * keys.count < counts.values.count { $0[list] != nil } }
+        let few = keysWithOneVideo.filter { list, keys in
+            2 * keys.count < counts.values.count { $0[list] != nil }
+        }
         let split = Set(few.values.joined())
         guard !split.isEmpty else { return columns }
-        var (columns, keys) = (columns, [Int64: Int32]())
+        var columns = columns
+        var keys: [Int64: Int32] = [:]
         let next = (columns.keys.max() ?? -1) + 1
         for (name, key) in columns.keys.enumerated() where split.contains(key) && columns.seeds[name] >= 0 {
             let video = Int64(key) << 32 | Int64(columns.seeds[name])
@@ -308,7 +335,7 @@ extension Matcher {
         guard Set(lists.map(\.count)).count == 1 else { return nil }
         let hasLines = items.contains { $0.name.path == nil }
         let counted = hasLines ? lists.lazy.compactMap(counted).first : nil
-        guard counted != nil || (use == .models || use == .prompts && hasLines) && areCounted()
+        guard counted != nil || (use == .models || use == .prompts && hasLines) && areSeparateSeries()
         else { return nil }
         var (columns, vocabulary) = (Columns(count: items.count), vocabulary)
         for list in lists {
@@ -334,7 +361,7 @@ extension Matcher {
     }
 
     /// Whether every list is one series, and no number is in two of them or between those of another.
-    private func areCounted() -> Bool {
+    private func areSeparateSeries() -> Bool {
         var known: Set<Word> = []
         var counts: [(series: Series, numbers: [Int])] = []
         for list in lists where list.count > 1 && items[list.lowerBound].name.path != nil {

@@ -1,5 +1,8 @@
-// Implements `--match order`. The option covers prompts, images and reference videos, of which only some may need it. So names
-// that match are used, and the order decides the rest.
+// Implements `--match order`, which pairs the first video with the first prompt, image or reference video, and so on.
+//
+// The one option applies to all three kinds of files, although perhaps only one needs it. So equal names are paired first
+// (`equalNames`), and only the remaining names by position (`restInOrder`). `fox, a, b` and `x, y, fox` give fox–fox, a–x, b–y.
+// The result is a key for each name (`Columns`); names with equal keys belong together.
 extension Matcher {
     /// Matches equal names. It finds nothing if only some numbers of a series are equal, because 0…3 against 1…4 is the case
     /// that the option is for.
@@ -15,18 +18,18 @@ extension Matcher {
 
     /// Adds the pairs of the names that are left, if every list has equally many videos or samples left.
     func restInOrder(after found: Found) -> Columns? {
-        let rest = lists.map { $0.filter { !found.partners.has($0) } }
-        guard !rest.contains(where: \.isEmpty) else { return nil }
+        let unmatched = lists.map { $0.filter { !found.partners.has($0) } }
+        guard !unmatched.contains(where: \.isEmpty) else { return nil }
         var columns = found.columns
-        var groups = rest.map { names in sorted(names.map { [$0] }) }
+        var groups = unmatched.map { names in sorted(names.map { [$0] }) }
         var seeds: [Int: Word] = [:]
         if Set(groups.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
             // The videos come first, except for an import.
             let videos = use == .import ? 1 : 0
-            let matches = SampleMatching.matches(inOneFolder: rest[videos].map { items[$0].name.text })
+            let matches = SampleMatching.matches(inOneFolder: unmatched[videos].map { items[$0].name.text })
             let samples = matches.indices.grouped { matches[$0].sample }
-            groups[videos] = sorted(samples.map { $0.map { rest[videos][$0] } })
-            for name in rest[videos] { seeds[name] = items[name].seed }
+            groups[videos] = sorted(samples.map { $0.map { unmatched[videos][$0] } })
+            for name in unmatched[videos] { seeds[name] = items[name].seed }
         }
         guard Set(groups.map(\.count)).count == 1 else { return nil }
 

@@ -1,4 +1,8 @@
 // Finds prompts inside file names, among the text that a generator adds: `i2v-14B_1280*720_a_red_ball_20260301_100512`.
+//
+// That name matches the prompt "A red ball". Names and prompts are compared without case, spaces and punctuation, and a name may
+// hold only the beginning of a long prompt. Names are indices into `items`; the *holders* of a text are the entries of the prompt
+// list that have it.
 extension Matcher {
     /// A prompt without its spaces and punctuation, which generators replace or drop.
     private struct Text {
@@ -76,8 +80,8 @@ extension Matcher {
         return Set(counts.filter { $1 > 1 && 2 * $1 > names.count }.keys)
     }
 
-    /// The prompts that fit the longest run of words. The run has to lie between numbers or common words. Otherwise, `a ball rolls
-    /// to the right` would count as the beginning of `a ball rolls to the left`.
+    /// The prompts that fit the longest run of words. The run has to lie between numbers or common words. Otherwise, `a ball
+    /// rolls to the right` would count as the beginning of `a ball rolls to the left`.
     ///
     /// - Parameter texts: sorted by their letters.
     private func longest(of texts: [Text], in words: [Word], common: Set<Word>) -> ArraySlice<Text> {
@@ -105,10 +109,9 @@ extension Matcher {
                 let isWhole = first.letters.count == run.count
                 let isLong = run.count >= Self.shortestBeginning
                 // A whole, long prompt may follow anything, such as the name of the input image.
-                guard
-                    isWhole && isLong
-                        || isBorder(start - 1) && (isLong || isWhole && run.count >= Self.shortestPrompt)
-                else { continue }
+                let mayFollowAnything = isWhole && isLong
+                let isLongEnough = isLong || isWhole && run.count >= Self.shortestPrompt
+                guard mayFollowAnything || isBorder(start - 1) && isLongEnough else { continue }
                 best = isWhole ? candidates.prefix(1) : candidates.prefix(Self.mostTexts)
                 bestLength = run.count
             }

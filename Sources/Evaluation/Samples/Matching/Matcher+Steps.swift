@@ -1,3 +1,12 @@
+// The main loop of the matcher, which pairs file names of several lists, such as videos and input images.
+//
+// Each rule turns a name into a key, and names with equal keys are paired. The rule `.name` pairs `cat.mp4` with `cat.png`; the
+// later rule `.wordsAndSeed` also pairs `Dog_seed3.mp4` with `dog.png`. A *step* is one rule at one *depth*, the number of
+// enclosing folders that are part of the key. A step replaces the match so far only if it keeps all its pairs and adds more.
+//
+// `Columns` holds the key and the seed of every name. A *series* is a set of names that differ in their last number. `plain` says
+// whether a final number without the word "seed", as in `cat_3`, is read as a seed.
+
 extension SampleMatching.Rule {
     /// The rules that are tried one after another. One attempt with a rule is called a step.
     fileprivate static let steps: [Self] = [
@@ -20,10 +29,10 @@ extension Matcher {
         /// Whether bare numbers at the end of names are seeds, for each list.
         var plain: [Bool]
         /// Whether some pair is in folders of the same name. If so, no later pair may be in folders of different names.
-        var hasClasses = false
+        var matchesWithinFolders = false
         var partners: Partners
         /// The steps that were ambiguous, each with the truncated names that are the beginning of several prompts.
-        var unclear: [(columns: Columns, begun: [(name: Int, texts: [Int])])] = []
+        var ambiguousSteps: [(columns: Columns, truncatedNames: [(name: Int, texts: [Int])])] = []
     }
 
     /// Records in which other lists each name has a partner.
@@ -58,11 +67,9 @@ extension Matcher {
         let deepest = items.lazy.map(\.folders.count).max() ?? 0
         let depthsOfWords = (0...deepest).filter(mayShareWords)
         for rule in SampleMatching.Rule.steps {
-            if rule == .content && use != .joined || rule.ignoresSeeds && use.isStrict
-                || rule == .number && found.rule != nil || rule.isWeak && !areWeakAllowed
-            {
-                continue
-            }
+            let isInapplicable = rule == .content && use != .joined || rule.ignoresSeeds && use.isStrict
+            let isTooLoose = rule == .number && found.rule != nil || rule.isWeak && !areWeakAllowed
+            if isInapplicable || isTooLoose { continue }
             let depths =
                 switch rule {
                 case .content, .prompt: [0]
@@ -112,9 +119,11 @@ extension Matcher {
     /// Tries one rule with `depth` folders in front of the names, and updates `found` if the result is acceptable.
     private mutating func attempt(_ rule: SampleMatching.Rule, _ depth: Int, _ found: inout Found) {
         var (columns, plain, keys) = columns(rule, depth: depth)
-        let begun = rule == .prompt ? complete(&columns, keys) : []
-        let pairs = begun.isEmpty ? columns.pairs(items, shares: use.sharesFiles) : nil
-        if pairs == nil, !rule.isWeak, !rule.ignoresSeeds { found.unclear.append((columns, begun)) }
+        let truncatedNames = rule == .prompt ? matchTruncatedPrompts(&columns, keys) : []
+        let pairs = truncatedNames.isEmpty ? columns.pairs(items, shares: use.sharesFiles) : nil
+        if pairs == nil, !rule.isWeak, !rule.ignoresSeeds {
+            found.ambiguousSteps.append((columns, truncatedNames))
+        }
         // The step must keep all earlier pairs, and may add only pairs of names that had no partner in each other's list.
         guard let pairs, pairs.count > found.pairs.count,
             found.pairs.allSatisfy({ columns.fit($0.one, $0.other) }),
@@ -125,22 +134,27 @@ extension Matcher {
             })
         else { return }
         let isPrompt = rule == .prompt
-        let leavesClass = pairs.contains { pair in
+        let crossesFolders = pairs.contains { pair in
             shareFolder(pair.one, pair.other) == false
                 && !(isPrompt && (hasPrompt(pair.one) || hasPrompt(pair.other)))
         }
         let partners = Partners(pairs, items, lists: lists.count)
-        let fewest = lists.map { list in list.count { partners.has($0) } }.min() ?? 0
-        guard !found.hasClasses || !leavesClass,
+        let fewestMatchedInList = lists.map { list in list.count { partners.has($0) } }.min() ?? 0
+        // The pairs must stay within their folders and must not contradict prompts. A weak rule must also match most names of the
+        // shortest list, and pass its own check.
+        guard !found.matchesWithinFolders || !crossesFolders,
             rule == .content || promptsAgree(pairs, mayDiffer: rule == .name || rule == .words),
-            !rule.isWeak || 2 * fewest > lists.map(\.count).min() ?? 0,
-            rule != .series || !isCrossed(plain),
+            !rule.isWeak || 2 * fewestMatchedInList > lists.map(\.count).min() ?? 0,
+            rule != .series || !mainSeriesConflict(plain),
             rule != .number || lists.contains(where: areSingleWords) || areShortened(pairs)
         else { return }
-        (found.rule, found.columns, found.pairs) = (rule, columns, pairs)
-        (found.plain, found.partners) = (plain, partners)
-        found.hasClasses =
-            found.hasClasses || pairs.contains { shareFolder($0.one, $0.other) == true }
+        found.rule = rule
+        found.columns = columns
+        found.pairs = pairs
+        found.plain = plain
+        found.partners = partners
+        found.matchesWithinFolders =
+            found.matchesWithinFolders || pairs.contains { shareFolder($0.one, $0.other) == true }
     }
 
     func hasPrompt(_ name: Int) -> Bool { items[name].name.prompt?.isEmpty == false }
@@ -149,8 +163,8 @@ extension Matcher {
         Series.cores(of: items[list].map { $0.read(plain: false).words }).allSatisfy { $0.count == 1 }
     }
 
-    /// Whether one name of each pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`. Words that
-    /// all names of a list have say nothing about a sample, so `07_still_left_fox` fits too.
+    /// Whether one name of each pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`. Words
+    /// that all names of a list have say nothing about a sample, so `07_still_left_fox` fits too.
     private func areShortened(_ pairs: [Pair]) -> Bool {
         let common = lists.map { list -> Set<Word> in
             let names = Set(items[list].map(\.words))
@@ -166,8 +180,9 @@ extension Matcher {
         }
     }
 
-    /// Whether the main series of a list is a minor one of another.
-    private func isCrossed(_ plain: [Bool]) -> Bool {
+    /// Whether the main series of one list also occurs in a list that has another main series. With mostly `clip_N` here, and
+    /// mostly `take_N` but some `clip_N` there, `clip_3` must not be paired with `take_3`.
+    private func mainSeriesConflict(_ plain: [Bool]) -> Bool {
         let names = zip(lists, plain).map { list, plain in items[list].map { $0.read(plain: plain).words } }
         let main = names.map { Series.main(of: $0) }
         let all = names.map { Set($0.compactMap { Series.reading($0)?.series }) }
@@ -209,11 +224,13 @@ extension Matcher {
         var columns = Columns(count: items.count)
         var plain = lists.map { _ in false }
         for list in lists.indices {
-            func found(_ column: [Int32]) -> Int {
+            func countInOtherLists(_ column: [Int32]) -> Int {
                 column.count { $0 >= 0 && owners[Int($0)] != list }
             }
             var listKeys = base[list]
-            if let bare = bare[list], found(bare) > found(listKeys) { (listKeys, plain[list]) = (bare, true) }
+            if let bare = bare[list], countInOtherLists(bare) > countInOtherLists(listKeys) {
+                (listKeys, plain[list]) = (bare, true)
+            }
             for (name, key) in zip(lists[list], listKeys) where key >= 0 {
                 columns.keys[name] = key
                 columns.seeds[name] = seed(items[name], rule, plain: plain[list])
@@ -255,7 +272,7 @@ extension Matcher {
         guard let main = Series.main(of: words) else { return words.map { _ in [] } }
         return words.map { words in
             guard let (series, number) = Series.reading(words), series == main else { return words }
-            // No word of another name is below 0.
+            // The complement is negative, so this key cannot equal the words of a name outside the series.
             return [~number]
         }
     }
@@ -264,14 +281,17 @@ extension Matcher {
     /// begins with it, because many programs truncate file names.
     ///
     /// - Returns: the names that are the beginning of several texts, with one name for each of those texts.
-    private func complete(_ columns: inout Columns, _ keys: [[Word]]) -> [(name: Int, texts: [Int])] {
+    private func matchTruncatedPrompts(_ columns: inout Columns, _ keys: [[Word]]) -> [(
+        name: Int, texts: [Int]
+    )] {
         let shortest = 30
-        let areGiven = items.indices.contains(where: hasPrompt)
-        var (numbers, texts): ([[UInt8]: Int32], [(letters: [UInt8], isLong: Bool)]) = ([:], [])
+        let hasPrompts = items.indices.contains(where: hasPrompt)
+        var numbers: [[UInt8]: Int32] = [:]
+        var texts: [(letters: [UInt8], isLong: Bool)] = []
         let merged = keys.map { key -> Int32 in
             let words = key.map { vocabulary.text($0) }
             let length = words.reduce(words.count - 1) { $0 + $1.unicodeScalars.count }
-            let isJoined = areGiven || length >= shortest
+            let isJoined = hasPrompts || length >= shortest
             let letters = Array(words.joined(separator: isJoined ? "" : " ").utf8)
             if let known = numbers[letters] { return known }
             numbers[letters] = Int32(texts.count)
@@ -293,7 +313,7 @@ extension Matcher {
         }
         let sorted = texts.indices.sorted { texts[$0].letters.lexicographicallyPrecedes(texts[$1].letters) }
         let indicesByText = Dictionary(uniqueKeysWithValues: sorted.enumerated().map { ($1, $0) })
-        var several: [(name: Int, texts: [Int])] = []
+        var ambiguousNames: [(name: Int, texts: [Int])] = []
         let oldKeys = columns.keys
         for name in items.indices where oldKeys[name] >= 0 {
             let (text, list) = (Int(oldKeys[name]), items[name].list)
@@ -301,12 +321,16 @@ extension Matcher {
             else {
                 continue
             }
-            let begun = sorted[(index + 1)...].prefix { texts[$0].letters.starts(with: texts[text].letters) }
-                .prefix(Self.mostTexts).filter { holder($0, outside: list) != nil }
-            if begun.count == 1 { columns.keys[name] = Int32(begun[0]) }
-            if begun.count > 1 { several.append((name, begun.compactMap { holder($0, outside: list) })) }
+            let longerTexts = sorted[(index + 1)...].prefix {
+                texts[$0].letters.starts(with: texts[text].letters)
+            }
+            .prefix(Self.mostTexts).filter { holder($0, outside: list) != nil }
+            if longerTexts.count == 1 { columns.keys[name] = Int32(longerTexts[0]) }
+            if longerTexts.count > 1 {
+                ambiguousNames.append((name, longerTexts.compactMap { holder($0, outside: list) }))
+            }
         }
-        return several
+        return ambiguousNames
     }
 
     /// The largest number of texts with the same beginning that are examined.

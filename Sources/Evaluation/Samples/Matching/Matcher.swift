@@ -2,6 +2,10 @@
 /// compare.
 ///
 /// A name is identified by its index in `items`, and each list is a range of indices. `match(_:)` is the entry point.
+///
+/// A list is, for example, the videos of one model or the images of a folder. Each name is parsed once into an `Item`:
+/// `pets/Cat_seed07.mp4` has the folder `pets`, the words `cat seed 7`, the bare words `cat` and the seed 7. Words are stored as
+/// integers. A rule then derives a key from each item, and names of different lists with equal keys form a `Pair`.
 struct Matcher {
     typealias Word = Vocabulary.Word
 
@@ -13,8 +17,10 @@ struct Matcher {
         /// The vocabulary's number for the name as it is written, or nil if there is no name.
         var leaf: Int32?
         var words: [Word] = []
+        // The words without the seed, or without a final number that may be one.
         var bare: [Word] = []
         var seed: Int32?
+        // Whether the name says that its number is a seed, as `cat_seed7` does and `cat_7` does not.
         var hasCertainSeed = false
         var prompt: [Word] = []
         var content: Int32?
@@ -41,7 +47,9 @@ struct Matcher {
 
     init(_ names: [[SampleMatching.Name]], _ use: SampleMatching.Use) {
         self.use = use
-        var (lists, items, vocabulary): ([Range<Int>], [Item], Vocabulary) = ([], [], Vocabulary())
+        var lists: [Range<Int>] = []
+        var items: [Item] = []
+        var vocabulary = Vocabulary()
         let paths = GeneratedName.withoutHashes(names.map { $0.map(\.path) })
         for (list, names) in names.enumerated() {
             lists.append(items.count..<items.count + names.count)
@@ -62,7 +70,9 @@ struct Matcher {
         areNamedByFolders = lists.map { list in
             list.count > 1 && items[list].allSatisfy { $0.leaf == items[list.lowerBound].leaf }
         }
-        (self.items, self.lists, self.vocabulary) = (items, lists, vocabulary)
+        self.items = items
+        self.lists = lists
+        self.vocabulary = vocabulary
     }
 
     /// - Parameter path: the path to compare instead of `name.path`.
@@ -123,7 +133,8 @@ struct Series: Hashable {
         return (Series(before: Array(words[..<index]), after: Array(words[(index + 1)...])), words[index])
     }
 
-    /// The series that holds more than half of the different names; nil where a name outside differs from it in numbers alone.
+    /// Returns the series of more than half of the different names, such as `clip_N`. Returns nil if there is none, or if another
+    /// series differs from it only in a number, as `cam1_N` and `cam2_N` do.
     static func main(of names: some Collection<[Vocabulary.Word]>) -> Series? {
         let names = Set(names)
         var counts: [Series: Int] = [:]
@@ -138,22 +149,25 @@ struct Series: Hashable {
         return counts.keys.contains { $0 != main && letters($0) == mainLetters } ? nil : main
     }
 
-    /// Names without the words that all of them begin with, then end with; at least one word stays.
+    /// Removes the words that all names begin or end with: `out_cat_hd` and `out_dog_hd` become `cat` and `dog`. At least one
+    /// word of each name stays.
     static func cores(of names: [[Vocabulary.Word]]) -> [[Vocabulary.Word]] {
         let different = Set(names.filter { !$0.isEmpty })
         guard different.count > 1, let first = different.first else { return names }
-        let room = (different.lazy.map(\.count).min() ?? 1) - 1
-        let start = (0..<room).first { index in different.contains { $0[index] != first[index] } } ?? room
+        let removableWords = (different.lazy.map(\.count).min() ?? 1) - 1
+        let start =
+            (0..<removableWords).first { index in different.contains { $0[index] != first[index] } }
+            ?? removableWords
         func differsFromEnd(at index: Int) -> Bool {
             let expected = first.dropLast(index).last
             return different.contains { $0.dropLast(index).last != expected }
         }
-        let end: Int = (0..<room - start).first(where: differsFromEnd) ?? room - start
+        let end: Int = (0..<removableWords - start).first(where: differsFromEnd) ?? removableWords - start
         return names.map { $0.isEmpty ? $0 : Array($0[start..<$0.count - end]) }
     }
 
-    /// The number that counts each name: the only one in its core; else the one that it begins or ends with, if all names do
-    /// and no two with the same. Empty for none.
+    /// Returns the number that identifies each name, or no word if there is none. Normally it is the only number left by `cores`.
+    /// Otherwise it is the first or the last word, if that is a different number in every name.
     static func counters(of names: [[Vocabulary.Word]]) -> [[Vocabulary.Word]] {
         let numbers = cores(of: names).map { $0.filter(Vocabulary.isNumber) }
         guard !numbers.allSatisfy({ $0.count == 1 }) else { return numbers }

@@ -1,9 +1,14 @@
 import Files
 
-/// Gathers the videos of each model by sample.
+/// Decides, within each model, which videos are different seeds of the same sample.
 ///
-/// A pattern or a manifest may state a video's sample. Otherwise its inputs come first: the videos of one row are one sample,
-/// and those with different inputs never are. Names decide the rest (``SeedReading``), and give the ids and seeds.
+/// For example, `cat_seed0.mp4` and `cat_seed1.mp4` become the sample `cat` with the seeds 0 and 1. The evidence is, in this
+/// order:
+/// 1. A pattern or a manifest states the sample.
+/// 2. Videos that match the same row of the prompt table are one sample. Videos with different inputs never are.
+/// 3. The file names suggest seeds (``SeedReading``).
+///
+/// Videos that only might be one sample stay separate, but get the same *group*, which statistical tests count as one unit.
 struct ModelSamples {
     struct Video {
         let model: Int
@@ -45,7 +50,7 @@ struct ModelSamples {
         let readings = readings(of: models)
         for (number, model) in models.enumerated() {
             var ownVideos = Self.videos(of: model, number: number, readings[number])
-            if !model.areSeedsCategories { nameRows(of: &ownVideos) }
+            if !model.areSeedsCategories { joinVideosOfSameRow(of: &ownVideos) }
             groupEqualPrompts(of: &ownVideos)
             videos += ownVideos
         }
@@ -100,7 +105,7 @@ struct ModelSamples {
                 case let file = FileName(found.id), let (stem, seed) = SeededName.trailing(file.leaf),
                 stem == listed
             {
-                // The row's name is whole, and only the rest is a seed.
+                // The table calls the sample `apple_seed_1`. So in `apple_seed_1_7`, only the last number is the seed.
                 video.assign(sample: (file.folders + [stem]).joined(separator: "/"), seed: seed)
                 video.sampleID = video.sample
                 video.isStated = true
@@ -130,16 +135,17 @@ struct ModelSamples {
         }
     }
 
-    /// Finds an id and seeds for the videos of one row, where their names have none in common. Those in different folders, or
-    /// with different input images, only stay a group.
-    private mutating func nameRows(of videos: inout [Video]) {
+    /// Makes one sample of the videos that match the same prompt row but whose names did not show that, such as `fox_100512` and
+    /// `fox_100847`. Its id is their common stem, or else the prompt. Videos in different folders, or with different input
+    /// images, only stay a group.
+    private mutating func joinVideosOfSameRow(of videos: inout [Video]) {
         let found = videos.map(\.found)
         let files = found.map { FileName($0.id) }
         let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !videos[$0].isStated }
             .grouped { [found[$0].group ?? ""] + files[$0].folders }
             .filter { row in row.map { found[$0] }.haveEqualInputs }
-        let divided = rows.filter { Set($0.map { videos[$0].sample }).count > 1 }
-        guard let example = divided.first else { return }
+        let rowsWithSeveralSamples = rows.filter { Set($0.map { videos[$0].sample }).count > 1 }
+        guard let example = rowsWithSeveralSamples.first else { return }
 
         let names = files.map { SeededName($0.stem) }
         let seeds = zip(names, files).map { name, file in
@@ -147,21 +153,21 @@ struct ModelSamples {
             return mayBeTime ? nil : name.seed.flatMap(SeededName.number)
         }
         func haveOwnSeeds(_ row: [Int]) -> Bool { Set(row.compactMap { seeds[$0] }).count == row.count }
-        let areStemsShared = divided.allSatisfy {
+        let areStemsShared = rowsWithSeveralSamples.allSatisfy {
             haveOwnSeeds($0) && Set($0.map { names[$0].stem }).count == 1
         }
         // A sample may have lost all its seeds but one.
-        let usualSeeds = Set(divided.joined().map { seeds[$0] })
-        let lone = rows.filter {
+        let usualSeeds = Set(rowsWithSeveralSamples.joined().map { seeds[$0] })
+        let rowsWithOneSeed = rows.filter {
             $0.count == 1 && videos[$0[0]].seed == nil && usualSeeds.contains(seeds[$0[0]])
         }
-        var taken: Set<String> = []
-        for row in areStemsShared ? divided + lone : rows {
+        var usedIDs: Set<String> = []
+        for row in areStemsShared ? rowsWithSeveralSamples + rowsWithOneSeed : rows {
             let first = row[0]
             let prompt = found[first].prompt?.replacing("/", with: " ") ?? names[first].stem
             var sample = (files[first].folders + [areStemsShared ? names[first].stem : prompt])
                 .joined(separator: "/")
-            if !taken.insert(sample).inserted { sample = found[first].id }
+            if !usedIDs.insert(sample).inserted { sample = found[first].id }
             // Other numbers may be times of day, which would pair no videos of two models.
             let keepsSeeds = areStemsShared || haveOwnSeeds(row) && row.allSatisfy { names[$0].isCertain }
             for (position, index) in row.enumerated() {
@@ -175,40 +181,5 @@ struct ModelSamples {
         rowNote =
             "videos that match the same row of the prompts count as seeds of one sample, such as "
             + "\(found[example[0]].id) and \(found[example[1]].id)"
-    }
-}
-
-/// A group of samples that no manifest declares: they match one row of a prompt table, or their names look like seeds.
-package enum PresumedGroup {
-    private static let prefix = "presumed: "
-    private static let framePrefix = prefix + "first frame of "
-
-    /// The value for `Sample.group`.
-    static func label(_ name: String) -> String { prefix + name }
-
-    /// The value of `Sample.group` for samples whose videos have equal first frames.
-    package static func frameLabel(_ sample: String) -> String { framePrefix + sample }
-
-    package static func isOfFirstFrame(_ group: String?) -> Bool { group?.hasPrefix(framePrefix) == true }
-
-    package static func isLabel(_ group: String?) -> Bool { group?.hasPrefix(prefix) == true }
-
-    private static let mostLikelySeeds = 5
-
-    /// Whether the groups count even if they are too few for a test. Four names with five numbers each are more likely four
-    /// prompts than four classes of clips; with ten numbers each, it is the other way round.
-    ///
-    /// - Parameter labels: one for each sample in a group.
-    package static func areLikelySeeds(_ labels: [String]) -> Bool {
-        labels.allSatisfy(isLabel)
-            && labels.count <= mostLikelySeeds * Set(labels).count
-    }
-
-    /// Removes the labels that only one sample has.
-    static func removeSingles(from samples: inout [Sample]) {
-        let labelled = samples.indices.filter { isLabel(samples[$0].group) }
-        for indices in labelled.grouped(by: { samples[$0].group }) where indices.count == 1 {
-            samples[indices[0]].group = nil
-        }
     }
 }

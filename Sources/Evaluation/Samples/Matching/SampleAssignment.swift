@@ -6,6 +6,13 @@ import Foundation
 /// Videos with the same prompt or input image belong to the same sample. Names decide if no other model has a video's inputs,
 /// and names that match without a guess overrule the inputs. Where both agree, the names also give the seeds: `cat_42` has the
 /// seed 42 if another model calls the sample `cat`.
+///
+/// For example, `a/fox.mp4` and `b/0007.mp4` are one sample if both have the input image `fox.png`. The steps are:
+/// 1. `ModelSamples` joins the seeds of each sample within a model.
+/// 2. `match` pairs the models' samples by name, and `place` checks and corrects the result by their inputs.
+/// 3. `write` gives each sample an id in `table`.
+///
+/// If some model fits no other, the models are divided into groups that do fit, and the steps are repeated for each group.
 struct SampleAssignment {
     private typealias MatchedSample = SampleMatching.MatchedSample
 
@@ -43,16 +50,16 @@ struct SampleAssignment {
         let paired = groups.filter { $0.count > 1 }
         guard !paired.isEmpty else { return }
         let positions = videos.indices.grouped { videos[$0].model }
-        var taken: Set<String> = []
+        var usedIDs: Set<String> = []
         notes = []
         for group in paired {
             let part = assign(group.map { models[$0] })
             var rows = part.table.rows
-            let isClashing = rows.contains { taken.contains($0.sample.id) }
+            let isClashing = rows.contains { usedIDs.contains($0.sample.id) }
             for index in rows.indices where isClashing {
                 rows[index].sample.id = "\(models[group[0]].name)/\(rows[index].sample.id)"
             }
-            taken.formUnion(rows.map(\.sample.id))
+            usedIDs.formUnion(rows.map(\.sample.id))
             for (position, row) in zip(group.flatMap { positions[$0] }, rows) { table.rows[position] = row }
             notes += part.notes
         }
@@ -84,8 +91,8 @@ struct SampleAssignment {
         write(shared ?? placement, isShared: isShared)
     }
 
-    /// The models in groups that have samples in common. Those that fit the others best come first, so that a model with odd names
-    /// joins a group only if the group stays paired.
+    /// The models in groups that have samples in common. Those that fit the others best come first, so that a model with odd
+    /// names joins a group only if the group stays paired.
     private static func groups(
         of models: [ModelVideoFolder], _ assign: ([ModelVideoFolder]) -> SampleAssignment
     )
@@ -140,15 +147,15 @@ struct SampleAssignment {
 
     /// Names each sample after its first video.
     private mutating func write(_ placement: Placement, isShared: Bool) {
-        var taken: Set<String> = []
+        var usedIDs: Set<String> = []
         for indices in placement.samples {
             let first = videos[indices[0]]
             var id = first.found.id
             if placement.matches[indices[0]].seed != nil { id = first.sampleID ?? FileName.withoutSeed(id) }
             id = first.found.statedSample ?? id
             // Two samples may have one name in two models.
-            if taken.contains(id) || !isShared { id = "\(models[first.model].name)/\(id)" }
-            while !taken.insert(id).inserted { id += "'" }
+            if usedIDs.contains(id) || !isShared { id = "\(models[first.model].name)/\(id)" }
+            while !usedIDs.insert(id).inserted { id += "'" }
             for index in indices { table.rows[index].sample.id = id }
         }
         for (index, match) in placement.matches.enumerated() {
@@ -168,8 +175,12 @@ struct SampleAssignment {
 // MARK: - Inputs
 
 extension SampleAssignment {
+    /// What identifies a sample: shared inputs, a matched name, or only its sample within its own model.
     private enum Key: Hashable { case inputs(Int), name(Int), alone(Int) }
 
+    /// Regroups the videos by their inputs. A video without shared inputs follows the videos that match its name, unless that
+    /// match was a guess that cannot be trusted; it then stays alone.
+    ///
     /// - Parameter rule: by which the names were matched; nil if they are only compared letter by letter.
     /// - Parameter placement: the samples and seeds within each model.
     /// - Returns: nil if a model stays without a partner, or if the names are the better evidence.
@@ -178,26 +189,29 @@ extension SampleAssignment {
     ) -> Placement? {
         let contradicted = named.samples.filter(inputs.contradict).joined()
         guard contradicted.allSatisfy({ named.origins[$0] == .guessed }) else { return nil }
-        // Prompts that followed a wrong counter are wrong, too. The check of the first frames corrects both.
-        let misled = contradicted.map { videos[$0] }.filter { $0.found.row.origins[.prompt] == .guessed }
-        guard Set(misled.map(\.model)).count < 2 else { return nil }
+        // If prompts were themselves assigned by a number in the name, they share any error in that number. When this affects
+        // two models, the prompts prove nothing. Keep the names; the later comparison of first frames corrects both.
+        let withGuessedPrompts = contradicted.map { videos[$0] }.filter {
+            $0.found.row.origins[.prompt] == .guessed
+        }
+        guard Set(withGuessedPrompts.map(\.model)).count < 2 else { return nil }
         // If the numbering has shifted for one video, it may have shifted for any.
-        let areGuessesVoid = rule == nil || !contradicted.isEmpty
-        guard areGuessesVoid || !inputs.areRepeated else { return nil }
+        let distrustsGuessedNames = rule == nil || !contradicted.isEmpty
+        guard distrustsGuessedNames || !inputs.areRepeated else { return nil }
 
         var placed = placement
         var numbers = Numbering<Key>()
         for namesakes in named.samples {
-            let ofNamesakes = namesakes.compactMap { inputs.samples[$0] }.first.map(Key.inputs)
+            let keyFromInputs = namesakes.compactMap { inputs.samples[$0] }.first.map(Key.inputs)
             for index in namesakes {
                 let found = videos[index].found
-                var key = ofNamesakes ?? .name(named.matches[index].sample)
+                var key = keyFromInputs ?? .name(named.matches[index].sample)
                 placed.origins[index] = named.origins[index]
-                let defiesOrder = rule == .order && found[inputs.link] != nil
+                let hasInputDespiteOrder = rule == .order && found[inputs.link] != nil
                 if let sample = inputs.samples[index] {
                     key = .inputs(sample)
                     placed.origins[index] = found.row.origins[inputs.link] ?? .name
-                } else if named.origins[index] == .guessed, areGuessesVoid || defiesOrder {
+                } else if named.origins[index] == .guessed, distrustsGuessedNames || hasInputDespiteOrder {
                     key = .alone(placement.matches[index].sample)
                 }
                 placed.matches[index].sample = numbers.number(of: key)
@@ -248,11 +262,11 @@ extension SampleAssignment {
     /// - Parameter matches: by model and video.
     private func placement(_ matches: [[MatchedSample]], by matching: SampleMatching?) -> Placement {
         var placement = Placement(matches: Array(matches.joined()), origins: [])
-        for (model, places) in matches.enumerated() {
+        for (model, modelMatches) in matches.enumerated() {
             let names = models[model].videos.map(\.id)
             let origins =
                 matching?.origins(of: names, in: model, by: choice)
-                ?? SampleMatching.origins(ofEqual: names, places, by: choice)
+                ?? SampleMatching.origins(ofEqual: names, modelMatches, by: choice)
             placement.origins += zip(models[model].videos, origins).map { $0.row.origins[.sample] ?? $1 }
         }
         let families = zip(videos, placement.matches).filter { video, _ in !video.isStated }.grouped {

@@ -3,6 +3,9 @@
 ///
 /// Rules are tried from exact to loose, and each applies to all names or to none. An ambiguous match is an error. Apart from
 /// sorting, the time is proportional to the number of names.
+///
+/// For the lists `[cat_seed0.mp4, dog_seed0.mp4]` and `[dog.png, cat.png, fox.png]`, `pairs` is `[(0, 1), (1, 0)]`, and `left`
+/// has the index of `fox.png`. This file has the interface; `Matcher` has the algorithm.
 public struct SampleMatching: Sendable {
     /// One entry of a list: a path, with the prompt and the content hash if they are known.
     package struct Name: Sendable, Hashable {
@@ -13,7 +16,9 @@ public struct SampleMatching: Sendable {
         package var content: String?
 
         package init(_ path: String?, prompt: String? = nil, content: String? = nil) {
-            (self.path, self.prompt, self.content) = (path, prompt, content)
+            self.path = path
+            self.prompt = prompt
+            self.content = content
         }
 
         var text: String { path ?? prompt ?? "" }
@@ -145,9 +150,9 @@ extension SampleMatching {
     {
         var origins = names.map { _ in VideoRow.Origin.name }
         guard choice != .name else { return origins }
-        for alike in names.indices.twins(by: { names[$0].letters })
-        where alike.contains(where: { matches[$0].sample != matches[alike[0]].sample }) {
-            for index in alike { origins[index] = .guessed }
+        for sameLetters in names.indices.twins(by: { names[$0].letters })
+        where sameLetters.contains(where: { matches[$0].sample != matches[sameLetters[0]].sample }) {
+            for index in sameLetters { origins[index] = .guessed }
         }
         return origins
     }

@@ -17,6 +17,7 @@ struct SeedNumbers {
     init(_ matches: [[MatchedSample]]) {
         let all = matches.joined()
         let seeds = Set(all.compactMap(\.seed))
+        // Seeds count as random if there are many, and less than a quarter of all combinations of sample and seed occur.
         let areRandom = seeds.count > 10 && seeds.count * Set(all.map(\.sample)).count > 4 * all.count
         let counted = areRandom ? countSeeds(of: matches) : [:]
         numbers = matches.map { Self.numbers(of: $0, counted: counted) }
@@ -30,7 +31,10 @@ struct SeedNumbers {
         areUnpaired = Set(samples).count < samples.count && Set(videos).count == videos.count
     }
 
-    /// Models that share a seed of a sample count its seeds together, so that equal seeds stay a pair. The others count from 0 again.
+    /// Replaces the seeds of each sample by 0, 1, 2 and so on.
+    ///
+    /// Models that share a seed of a sample form a *pool* and are numbered together, so that equal seeds stay a pair. With the
+    /// seeds {17, 93}, {93} and {41, 58}, the numbers are {0, 1}, {1} and {0, 1}.
     private mutating func countSeeds(of matches: [[MatchedSample]]) -> [MatchedSample: Int] {
         var pools: [Int: [Set<Int>]] = [:]
         for model in matches {

@@ -4,6 +4,11 @@ import Files
 ///
 /// A name may state its seed, as `cat_seed7` does. Other numbers are judged by all names together. They are taken for seeds if
 /// samples are hardly ever numbered that way. If they could be either, the videos stay samples, but form groups for the tests.
+///
+/// For example, `cat-0`, `cat-1`, `dog-0`, `dog-1` are two samples with two seeds each. But `cat_01`, `cat_02`, `dog_01`, … may
+/// also be different clips of a class. Given three or more such classes, each forms a *group*, which statistical tests count as
+/// one unit. The initialiser tries one naming scheme after another until one gives a `guess`. A *family* is a set of names that
+/// differ only in the supposed seed.
 struct SeedReading {
     struct Seeded {
         /// The path without the seed and the ending.
@@ -52,7 +57,7 @@ struct SeedReading {
     /// A group label for each name. It is equal for names that may be seeds of one sample.
     private(set) var groups: [String?]
     /// The sample and seed that each member of a group would have if the group were one sample, by the name's index.
-    private var possible: [Int: Seeded] = [:]
+    private var seedsIfGroupsAreSamples: [Int: Seeded] = [:]
     private(set) var guess: Guess?
     private let files: [FileName]
     private let names: [SeededName]
@@ -97,7 +102,7 @@ struct SeedReading {
     }
 
     /// Each name with its seed spelled out, assuming that every group is one sample. It is nil for a name without a seed.
-    var spelledNames: [String?] { names.indices.map { (possible[$0] ?? seeded[$0])?.spelled } }
+    var spelledNames: [String?] { names.indices.map { (seedsIfGroupsAreSamples[$0] ?? seeded[$0])?.spelled } }
 
     private func path(_ index: Int, named name: String) -> String {
         (files[index].folders + [name]).joined(separator: "/")
@@ -126,6 +131,7 @@ extension SeedReading {
         let videos = Set(counted.map { names[$0] })
         let stems = Set(videos.map(\.stem))
         let numbers = Set(videos.compactMap(\.seed))
+        // Seeds are the same for all samples, so at least three quarters of all combinations of stem and number must exist.
         let isGrid = 4 * videos.count >= 3 * stems.count * numbers.count
         guard let example = counted.first, stems.count > 1, numbers.count > 1, isGrid,
             2 * counted.count > names.count, numbers.count <= max(Self.usualSeeds, stems.count),
@@ -148,11 +154,11 @@ extension SeedReading {
         // `cat-0`
         let areIndices = numbers == Set((0..<numbers.count).map(String.init))
         // `cat__42`
-        let countsNothing = largest > max(usualSeeds, 2 * numbers.count)
+        let areTooLargeToCount = largest > max(usualSeeds, 2 * numbers.count)
         // `00003-00001`. A shorter first number, as in `3-00001`, is more likely that of a process.
         let width = numbers.map(\.count).max() ?? 0
         let followSampleNumbers = stems.allSatisfy { $0.count >= width && $0.allSatisfy(\.isNumber) }
-        return areMarked || areIndices || countsNothing || followSampleNumbers
+        return areMarked || areIndices || areTooLargeToCount || followSampleNumbers
     }
 }
 
@@ -166,7 +172,7 @@ extension SeedReading {
         var number: String
         var after: String
 
-        var rest: String { "\(before){seed}\(after)" }
+        var template: String { "\(before){seed}\(after)" }
         /// The name without the number and the letters before it: `cat_` for `cat_v2`.
         var withoutWord: String {
             String(before.dropLast(before.reversed().prefix(while: \.isLetter).count)) + after
@@ -180,12 +186,12 @@ extension SeedReading {
         let divisions = names.indices.filter { seeded[$0] == nil }.map(divisions)
         for position in 0..<Self.triedNumbers {
             let divided = divisions.compactMap { $0.dropFirst(position).first }
-            let families = divided.twins { path($0.index, named: $0.rest) }
+            let families = divided.twins { path($0.index, named: $0.template) }
             guard mayBeSeeds(families, isLastNumber: position == 0) else { continue }
 
             for division in families.joined() {
-                groups[division.index] = path(division.index, named: division.rest)
-                possible[division.index] = Seeded(
+                groups[division.index] = path(division.index, named: division.template)
+                seedsIfGroupsAreSamples[division.index] = Seeded(
                     sample: path(division.index, named: division.withoutWord), number: division.number)
             }
             guess = Guess(example: families[0][0].index, areSeeds: false)
@@ -212,9 +218,9 @@ extension SeedReading {
 
     /// - Parameter families: the names that differ in this number alone.
     private func mayBeSeeds(_ families: [[Division]], isLastNumber: Bool) -> Bool {
-        let rests = Set(families.map { $0[0].rest })
+        let templates = Set(families.map { $0[0].template })
         let videos = families.reduce(0) { $0 + $1.count }
-        guard rests.count >= Self.fewestGroups, 2 * videos > names.count else { return false }
+        guard templates.count >= Self.fewestGroups, 2 * videos > names.count else { return false }
 
         // In `boats/boats-0003`, the number counts the samples of a category.
         let areCategories = families.allSatisfy { family in
@@ -225,7 +231,7 @@ extension SeedReading {
         let mostVideos = endsNames ? max(Self.usualSeeds, families.count) : families.count - 1
         // Times of day differ in `out_0304_1107` and `out_0305_0912`, but neither names nor seeds repeat.
         let numbersRepeat = 2 * Set(families.joined().map(\.number)).count <= videos
-        let wordsDiffer = Set(rests.map { $0.filter(\.isLetter) }).count > 1
+        let wordsDiffer = Set(templates.map { $0.filter(\.isLetter) }).count > 1
         return !areCategories && videos <= mostVideos * families.count && (numbersRepeat || wordsDiffer)
     }
 
@@ -249,7 +255,7 @@ extension SeedReading {
         for index in families.joined() {
             let folders = files[index].folders
             groups[index] = label(index)
-            possible[index] = Seeded(
+            seedsIfGroupsAreSamples[index] = Seeded(
                 sample: (folders.dropLast() + [files[index].stem]).joined(separator: "/"),
                 number: String(folders[folders.count - 1].reversed().prefix(while: \.isNumber).reversed()))
         }
@@ -279,7 +285,7 @@ extension SeedReading {
 
         for index in videos {
             groups[index] = path(index, named: "{seed}")
-            possible[index] = Seeded(
+            seedsIfGroupsAreSamples[index] = Seeded(
                 sample: files[index].folders.joined(separator: "/"), number: files[index].stem)
         }
         guess = Guess(example: families[0][0], areSeeds: false)

@@ -2,6 +2,9 @@ import Files
 import Media
 
 /// The samples that several models have in common, according to the inputs of their videos.
+///
+/// For example, `a/fox.mp4` and `b/0007.mp4` get the same sample number if both were made from the same image file and prompt.
+/// `SampleAssignment` uses these numbers to check and correct a match by names.
 struct SharedInputs {
     /// The strongest of the inputs that were compared.
     let link: VideoRow.Link
@@ -11,7 +14,7 @@ struct SharedInputs {
     /// Whether different samples have equal inputs, as one image with two unknown prompts has.
     private(set) var areRepeated = false
     /// The models that have each shared sample.
-    private var holders: [Set<Int>] = []
+    private var modelsBySample: [Set<Int>] = []
     /// The models most of whose videos have one of the samples.
     private var sharingModels: Set<Int> = []
     private let videos: [ModelSamples.Video]
@@ -28,7 +31,7 @@ struct SharedInputs {
             }
             return SharedInputs(
                 videos, samples: samples, keys: keys, link: links[0],
-                areNamesVoid: rule == nil || rule == .order)
+                areNamesUseless: rule == nil || rule == .order)
         }
         guard let best = choices.max(by: { $0.pairedModels < $1.pairedModels }), best.pairedModels > 0 else {
             return nil
@@ -42,50 +45,53 @@ struct SharedInputs {
 
     private init(
         _ videos: [ModelSamples.Video], samples groups: [[Int]], keys: [[String?]], link: VideoRow.Link,
-        areNamesVoid: Bool
+        areNamesUseless: Bool
     ) {
         self.link = link
         self.videos = videos
         samples = videos.map { _ in nil }
-        // Pictures beside the seeds of a sample differ if they are previews.
+        // Use only samples whose videos all have the same inputs. Images that differ between seeds are previews, not inputs.
         let keyed = groups.filter { indices in
             !keys[indices[0]].contains(nil) && Set(indices.map { keys[$0] }).count == 1
         }
-        for alike in keyed.twins(by: { keys[$0[0]] }) {
-            let models = alike.grouped { videos[$0[0]].model }
+        for withEqualInputs in keyed.twins(by: { keys[$0[0]] }) {
+            let models = withEqualInputs.grouped { videos[$0[0]].model }
             // Several samples may have one image or prompt. Only without better names are their videos taken for seeds.
             let isOneSample = models.filter { $0.count > 1 }.allSatisfy { repeated in
                 let found = repeated.joined().map { videos[$0].found }
                 let isOneRow = found[0].row.listedName != nil && Set(found.map(\.row.listedName)).count == 1
                 let isStated = repeated.contains { videos[$0[0]].isStated }
-                return areNamesVoid && !isStated && found.haveEqualInputs && (link == .image || isOneRow)
+                return areNamesUseless && !isStated && found.haveEqualInputs && (link == .image || isOneRow)
             }
             guard isOneSample else {
                 areRepeated = true
                 continue
             }
-            for index in alike.joined() { samples[index] = holders.count }
-            holders.append(Set(alike.map { videos[$0[0]].model }))
+            for index in withEqualInputs.joined() { samples[index] = modelsBySample.count }
+            modelsBySample.append(Set(withEqualInputs.map { videos[$0[0]].model }))
         }
     }
 
     /// The number of models that share several samples. A single one may be an image or a prompt for all videos.
-    private var pairedModels: Int { holders.filter { $0.count > 1 }.joined().twins(by: \.self).count }
+    private var pairedModels: Int { modelsBySample.filter { $0.count > 1 }.joined().twins(by: \.self).count }
 
     /// Whether some videos cannot be one sample.
     func contradict(_ indices: [Int]) -> Bool {
         let found = Set(indices.compactMap { samples[$0] })
         let others = indices.filter { samples[$0] == nil }
         guard found.count < 2, !others.isEmpty else { return found.count > 1 }
-        if let sample = found.first, others.contains(where: { holders[sample].contains(videos[$0].model) }) {
+        if let sample = found.first,
+            others.contains(where: { modelsBySample[sample].contains(videos[$0].model) })
+        {
             return true
         }
 
-        // If two models fail on neighbouring jobs, one number stands for two images that no other model has.
-        let pictured = indices.map { videos[$0] }.filter {
+        // If one model lost job 3 and another job 4, both have a video numbered 3, each with an image that the other lacks.
+        // Neither has a shared sample, so compare the images themselves.
+        let videosWithImages = indices.map { videos[$0] }.filter {
             link == .image && sharingModels.contains($0.model)
         }
-        let images = pictured.map(\.found).uniqued(by: \.imageContents).compactMap(\.image)
+        let images = videosWithImages.map(\.found).uniqued(by: \.imageContents).compactMap(\.image)
         return images.dropFirst().contains {
             DuplicateVideos.compared(images[0], $0, "is unlike", Self.areUnrelated) == true
         }

@@ -4,8 +4,12 @@ import Media
 
 /// Matches finished videos with the samples of a test set, for plans, `import` and tables of scores.
 ///
-/// The test set settles what the names leave open: `run0/cat` and `run1/cat` are two samples if it has both, and seeds if it has
+/// The test set decides where names are ambiguous: `run0/cat` and `run1/cat` are two samples if it has both, and seeds if it has
 /// `cat`.
+///
+/// For each model, `add` tries these in order: the sample that a manifest states; the file names, compared with the samples' ids,
+/// prompts and source videos; and the names again, with guessed seeds. So `fox_seed3.mp4` becomes seed 3 of the sample `fox`. The
+/// result is `table`, with a row for every video. A video without a sample is a *stray*.
 package struct VideoMatch: Sendable {
     package enum Rule: String, Sendable, CaseIterable, Codable {
         /// Uses the folder's manifest if there is one, otherwise ids, and then prompts.
@@ -240,7 +244,7 @@ extension VideoMatch {
         let areStated = videos.allSatisfy { $0.row.origins[.sample] == .stated }
 
         // A row without a known sample still says which image or prompt it has, whatever its file is called.
-        func holders(of links: [VideoRow.Link]) -> [String?] {
+        func samplesWithEqualInputs(of links: [VideoRow.Link]) -> [String?] {
             func key(_ sample: Sample) -> [String?] {
                 links.map { $0 == .image ? sample.image?.standardizedPath : sample[$0] }
             }
@@ -250,13 +254,13 @@ extension VideoMatch {
             }
         }
         if areStated, known.contains(where: { $0 != nil }) {
-            let taken = Set(known)
-            return zip(known, holders(of: [.image, .prompt])).map { id, holder in
-                id ?? (taken.contains(holder) ? nil : holder)
+            let usedIDs = Set(known)
+            return zip(known, samplesWithEqualInputs(of: [.image, .prompt])).map { id, idByInputs in
+                id ?? (usedIDs.contains(idByInputs) ? nil : idByInputs)
             }
         }
         for links in [[VideoRow.Link.image], [.prompt], [.image, .prompt]] {
-            let found = holders(of: links)
+            let found = samplesWithEqualInputs(of: links)
             let areToldApart = videos.indices.twins { [found[$0], videos[$0].row.seed?.description] }.isEmpty
             if areToldApart, !found.contains(nil) { return found }
         }
@@ -332,8 +336,8 @@ extension VideoMatch {
     }
 
     package var samplesWithout: [String] {
-        let taken = Set(table.rows.map(\.sample.id))
-        return samples.map(\.id).filter { !taken.contains($0) }
+        let idsWithVideo = Set(table.rows.map(\.sample.id))
+        return samples.map(\.id).filter { !idsWithVideo.contains($0) }
     }
 
     package var strays: [Stray] {

@@ -2,6 +2,9 @@ import Files
 import Foundation
 
 /// Gives each word and text an integer id, so that names are compared quickly.
+///
+/// For example, `Cat_007` and `cat-7` both become the ids of the words `cat` and `7`. An id is twice the index of its text in
+/// `texts`, plus 1 if the word is a number.
 struct Vocabulary {
     /// The id of a run of letters or digits. The ids of numbers are odd.
     typealias Word = Int32
@@ -44,7 +47,8 @@ struct Vocabulary {
             (isPlain
                 ? text.lowercased()
                 : text.precomposedStringWithCanonicalMapping.lowercased().replacing("ς", with: "σ")).utf8)
-        var (words, start): ([Word], Int) = ([], 0)
+        var words: [Word] = []
+        var start = 0
         let kinds = isPlain ? letters.map(Kind.init) : Kind.all(of: letters)
         while start < letters.count {
             let kind = kinds[start]

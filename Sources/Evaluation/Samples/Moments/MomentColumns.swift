@@ -2,6 +2,13 @@ import Files
 import Records
 
 /// The columns of a table that give each row a moment: the start and end of a section of a longer video.
+///
+/// For example, the columns `start_time` and `end_time` with the cells 12.5 and 15 give the moment from 12.5 s to 15 s. A *span*
+/// column has both in one cell, such as `[100, 149]`.
+///
+/// The initialiser prefers columns that the user has *stated* with `--column`, then columns with suitable headers, then two
+/// adjacent columns whose numbers behave like starts and ends. It records how certain the choice is, so that `MomentPlacement`
+/// can later apply the moments or ask the user. If the unit is unknown, each row is read both as seconds and as frames.
 struct MomentColumns {
     private struct Column {
         var header: String
@@ -23,7 +30,7 @@ struct MomentColumns {
     /// The chosen columns: a span, a start, an end, or a start and an end.
     private let columns: [Column]
     private let units: [MomentHeader.Unit]
-    private let blank: ListedMoment
+    private let template: ListedMoment
 
     /// The number of rows that are inspected to find out what a column holds.
     private static let inspectedRows = 50
@@ -35,13 +42,13 @@ struct MomentColumns {
     init?(_ roles: ManifestRoles, records: [ManifestRecord]) throws {
         let rows = Array(records.prefix(Self.inspectedRows))
         let stated = ColumnRole.ofMoments.compactMap { Self.column(statedAs: $0, roles, rows) }
-        let declined = Set(
+        let partsTurnedOff = Set(
             ColumnRole.ofMoments.filter { roles.isDecided($0) && roles.column(of: $0) == nil }.map(
                 \.momentPart))
-        if stated.isEmpty, declined.contains(.start) || declined.contains(.span) { return nil }
+        if stated.isEmpty, partsTurnedOff.contains(.start) || partsTurnedOff.contains(.span) { return nil }
 
         let found = roles.columnsWithoutRole.compactMap { Self.column(foundIn: $0, rows) }
-            .filter { !declined.contains($0.part) }
+            .filter { !partsTurnedOff.contains($0.part) }
         let named = Self.chosen(stated: stated, found: found)
         columns = named.isEmpty ? Self.unnamedPair(among: roles.columnsWithoutRole, rows) : named
         guard let first = columns.first else { return nil }
@@ -66,24 +73,24 @@ struct MomentColumns {
                 reason: "\(problem); the roles with a unit are \(roles.joined(separator: ", or "))")
         }
 
+        let isStartByUnitAlone = first.part == .start && first.words.part == nil && !first.words.isPosition
         let certainty: ListedMoment.Certainty
         if !stated.isEmpty {
             certainty = .stated
-        } else if named.isEmpty || first.part == .start && first.words.part == nil && !first.words.isPosition
-        {
+        } else if named.isEmpty || isStartByUnitAlone {
             certainty = .faint
         } else {
             let namesEdge = first.part == .span || first.words.part != nil
             certainty = haveOneUnit && namesEdge && first.words.isAboutClip ? .plain : .doubtful
         }
-        blank = ListedMoment(certainty: certainty, table: file, columns: names, statements: statements)
+        template = ListedMoment(certainty: certainty, table: file, columns: names, statements: statements)
     }
 
     var headers: [String] { columns.map(\.header) }
 
     /// Returns a row's moment, or nil if its cells are empty.
     func moment(in record: ManifestRecord) -> ListedMoment? {
-        var listed = blank
+        var listed = template
         listed.line = record.line
         listed.framesPerSecond = try? record.text(ColumnRole.fps.headers).flatMap {
             FrameSelection.rate(from: $0.text)
@@ -120,6 +127,8 @@ struct MomentColumns {
             unit: unit == .frames ? .frames : .milliseconds, start: max(0, start), end: isOpen ? nil : end)
     }
 
+    /// Returns the `--column` options with which the user could state these columns: one set for each possible unit.
+    ///
     /// - Parameter unit: nil if it is unknown.
     private static func statements(of columns: [Column], unit: MomentHeader.Unit?) -> [ListedMoment.Statement]
     {

@@ -1,7 +1,9 @@
 import Media
 import Records
 
-/// How the length of a file compares with the start and the end in its row.
+/// How the length of a video file compares with the *moment* (the start and end) that its table row gives.
+///
+/// For the moment from 60 s to 64 s, a file of ten minutes is `longer`, one of 4 s is `cut`, and one of 30 s is `contradicting`.
 enum MomentFit {
     /// The file contains the moment, and is clearly longer.
     case longer
@@ -21,7 +23,11 @@ enum MomentFit {
         guard let length = extent.length(in: moment.unit) else { return nil }
         let start = Double(moment.start)
         guard let stop = moment.stop.map(Double.init), stop > start else {
-            self = start >= length ? .contradicting : start == 0 ? .whole : .longer
+            if start >= length {
+                self = .contradicting
+            } else {
+                self = start == 0 ? .whole : .longer
+            }
             return
         }
 

@@ -2,6 +2,8 @@ import Records
 
 /// The meaning of a column header for moments. For example, `clip_start_ms` is a start, in milliseconds, with the subject
 /// `clip`.
+///
+/// A *moment* is a section of a longer video, which a table gives by its start and end.
 struct MomentHeader {
     enum Part: CaseIterable {
         case start, end

@@ -6,6 +6,10 @@ import Records
 ///
 /// It compares them with the file's length. For example, 60 s to 64 s selects a section of a ten-minute video, but not of a
 /// four-second clip.
+///
+/// Such a section is a *moment*. Each row gets one of three decisions: apply the moment to the sample's path, leave the file
+/// whole, or ask the user. The decision depends on how the row fits its file, on how the table's other rows fit theirs, and on
+/// the certainty of the columns: `stated` by the user, `plain` from a header such as `start_time`, `doubtful`, or `faint`.
 package struct MomentPlacement {
     private struct Row {
         var sample: Int
@@ -37,7 +41,7 @@ package struct MomentPlacement {
         var startsAtZero: Bool { !readings.isEmpty && readings.allSatisfy { $0.start == 0 } }
     }
 
-    private enum Decision { case apply, leave, doubt }
+    private enum Decision { case apply, leave, ask }
 
     package private(set) var notes: [Note] = []
     /// Warnings about the rows that will fail.
@@ -55,7 +59,7 @@ package struct MomentPlacement {
             for row in table where row.listed.certainty == .stated { try Self.check(row) }
             let evidence = Evidence(table)
             let decisions = Dictionary(grouping: table, by: evidence.decision)
-            try Self.requireAnswer(about: decisions[.doubt, default: []].filter { !$0.startsAtZero })
+            try Self.requireAnswer(about: decisions[.ask, default: []].filter { !$0.startsAtZero })
             let applied = decisions[.apply] ?? []
             for row in applied {
                 samples[row.sample][keyPath: row.field] = MediaPath.of(row.readings[0], in: row.file)
@@ -131,26 +135,28 @@ package struct MomentPlacement {
             switch row.listed.certainty {
             case .stated: return .apply
             case .plain: return decision(forPlain: row)
-            case .faint: return row.sharesFile ? .doubt : .leave
+            case .faint: return row.sharesFile ? .ask : .leave
             case .doubtful:
-                return row.sharesFile || row.mayBeMoment && !areMostCut ? .doubt : .leave
+                return row.sharesFile || row.mayBeMoment && !areMostCut ? .ask : .leave
             }
         }
 
         private func decision(forPlain row: Row) -> Decision {
             let areMostMoments = areColumnsTrusted && longer > cut
             switch row.fit {
-            case .longer: return areColumnsTrusted ? .apply : .doubt
+            case .longer: return areColumnsTrusted ? .apply : .ask
             case .cut, .shorter, .whole: return .leave
-            case .ambiguous: return areMostMoments ? .apply : cut > 0 ? .leave : .doubt
+            case .ambiguous:
+                if areMostMoments { return .apply }
+                return cut > 0 ? .leave : .ask
             case .contradicting:
                 if areMostMoments { return .apply }
-                return cut > longer + contradicting && !row.sharesFile ? .leave : .doubt
+                return cut > longer + contradicting && !row.sharesFile ? .leave : .ask
             case nil:
                 // A file that cannot be read fails later, with its reason.
                 let isUnreadable = row.extent == nil && !row.readings.isEmpty
                 if isUnreadable, areMostMoments { return .apply }
-                return isUnreadable && !row.sharesFile ? .leave : .doubt
+                return isUnreadable && !row.sharesFile ? .leave : .ask
             }
         }
     }

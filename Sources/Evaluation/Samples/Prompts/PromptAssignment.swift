@@ -1,6 +1,12 @@
 import Records
 
 /// The match between videos and one reading of a file of prompts. `best(of:…)` chooses the reading whose keys name the videos.
+///
+/// A *reading* takes one column as the key. For a table with the columns `id`, `seed` and `prompt`, there are three: by `id`, by
+/// `seed`, and without a key. `best` matches each of them with the videos' names, and then decides in this order:
+/// 1. It takes the strongest convincing match. Equally strong ones that give different prompts raise a question to the user.
+/// 2. It throws if a column seems to hold names but does not fit.
+/// 3. It pairs rows and videos by position.
 struct PromptAssignment {
     let reading: PromptReading
     let matching: SampleMatching
@@ -9,7 +15,7 @@ struct PromptAssignment {
 
     var count: Int { prompts.count { $0 != nil } }
     /// Whether most videos have a row, or most rows a video.
-    private var isBroad: Bool { 2 * count > min(prompts.count, reading.entries.count) }
+    private var coversMost: Bool { 2 * count > min(prompts.count, reading.entries.count) }
     private var isByPosition: Bool { matching.rule == .order }
 
     /// An error if a key has two different prompts. In a column of names, only the matched rows count; in any other column, all
@@ -22,14 +28,14 @@ struct PromptAssignment {
     /// A rank that is compared lexicographically: a broad match first, then an exact rule, then the number of matches.
     private var strength: [Int] {
         let isExact = matching.rule?.isExact == true
-        return [isBroad ? 1 : 0, isExact ? 1 : 0, count]
+        return [coversMost ? 1 : 0, isExact ? 1 : 0, count]
     }
 
     /// Whether its column holds names, and not values that equal some of them by chance.
     private var isConvincing: Bool {
         switch reading.kind {
         case .videos, .ids, .images, .likelyIDs: true
-        case .unknown, .index: isBroad
+        case .unknown, .index: coversMost
         case .setting: count == prompts.count && reading.conflict == nil && matching.rule != .shift
         case .none: !isByPosition
         }
@@ -58,14 +64,15 @@ struct PromptAssignment {
             ? readings.filter { $0.kind <= .likelyIDs || $0.kind == .none }.prefix(1) : readings[...]
         var found: [PromptAssignment] = []
         var failures: [(reading: PromptReading, failure: SampleMatching.Failure)] = []
-        /// A column that repeats its values is no key, and only shows what is wrong if the column of names has not decided.
-        func isNeedless(_ reading: PromptReading) -> Bool {
+        /// Whether a reading need not be matched. An ordinary column that has one value for different prompts cannot be the key.
+        /// It is matched only to explain a failure, which is needless once a column of names has succeeded or failed.
+        func canSkip(_ reading: PromptReading) -> Bool {
             guard reading.kind > .likelyIDs, reading.conflict != nil else { return false }
             let usable = found.filter { $0.isConvincing && $0.conflict == nil }
             let haveNamesFailed = failures.contains { [.videos, .ids, .likelyIDs].contains($0.reading.kind) }
-            return usable.contains(where: \.isBroad) || usable.isEmpty && haveNamesFailed
+            return usable.contains(where: \.coversMost) || usable.isEmpty && haveNamesFailed
         }
-        for reading in tried where !isNeedless(reading) {
+        for reading in tried where !canSkip(reading) {
             do throws(SampleMatching.Failure) {
                 found.append(try PromptAssignment(reading, match))
             } catch {
@@ -81,10 +88,11 @@ struct PromptAssignment {
         let convincing = found.filter(\.isConvincing)
         let byPosition = found.first { $0.reading.kind == .none && $0.isByPosition }
         let usable = convincing.filter { $0.conflict == nil }
-        if let top = usable.map(\.strength).max(by: { $0.lexicographicallyPrecedes($1) }),
-            top[0] == 1 || !convincing.contains(where: \.isBroad)
+        // The first element of a strength is 1 if the match covers most videos or rows.
+        if let bestStrength = usable.map(\.strength).max(by: { $0.lexicographicallyPrecedes($1) }),
+            bestStrength[0] == 1 || !convincing.contains(where: \.coversMost)
         {
-            return try choose(among: usable.filter { $0.strength == top }, byPosition, file: file)
+            return try choose(among: usable.filter { $0.strength == bestStrength }, byPosition, file: file)
         }
         if let conflict = convincing.lazy.compactMap(\.conflict).first { throw conflict }
         // Rows are not read by position if a column seems to name the videos: they may be in any order.
@@ -108,7 +116,7 @@ struct PromptAssignment {
         ),
             partial.reading.conflict == nil
         {
-            throw unclear([partial, byPosition], file: file)
+            throw ambiguityQuestion([partial, byPosition], file: file)
         }
         return byPosition
     }
@@ -133,12 +141,12 @@ struct PromptAssignment {
         zip(prompts, other.prompts).contains { $0 != nil && $1 != nil && $0 != $1 }
     }
 
-    /// - Parameter equals: readings that fit equally well, the most likely first.
+    /// - Parameter tied: readings that fit equally well, the most likely first.
     private static func choose(
-        among equals: [PromptAssignment], _ byPosition: PromptAssignment?, file: String
+        among tied: [PromptAssignment], _ byPosition: PromptAssignment?, file: String
     ) throws -> PromptAssignment {
-        let best = equals[0]
-        var rivals = equals.dropFirst().filter { other in
+        let best = tied[0]
+        var rivals = tied.dropFirst().filter { other in
             // The usual headers have a documented order of precedence.
             [.likelyIDs, .unknown].contains(other.reading.kind) && best.reading.kind != .videos
                 || other.reading.kind == best.reading.kind && best.reading.kind > .unknown
@@ -148,11 +156,13 @@ struct PromptAssignment {
             Int($0.name ?? "").map { $0 <= best.count } ?? false
         }
         if best.reading.kind == .setting, areSmall, let byPosition { rivals.append(byPosition) }
-        if let rival = rivals.first(where: best.disagrees) { throw unclear([best, rival], file: file) }
+        if let rival = rivals.first(where: best.disagrees) {
+            throw ambiguityQuestion([best, rival], file: file)
+        }
         return best
     }
 
-    private static func unclear(_ assignments: [PromptAssignment], file: String) -> TestSetError {
+    private static func ambiguityQuestion(_ assignments: [PromptAssignment], file: String) -> TestSetError {
         let columns = assignments.compactMap(\.reading.column)
         let ofColumns = columns.map {
             InputQuestion.Answer(if: "the names are in “\($0)”", [.column(.key, $0)])

@@ -3,6 +3,10 @@ import Foundation
 import Records
 
 /// A file in a folder, or a set of similar files, that may hold the prompts of the folder's samples.
+///
+/// For example, `annotations.csv` with the columns `video` and `caption` is a candidate of the kind `table`. The files
+/// `texts/fox_long.txt` and `texts/cat_long.txt` are a single candidate, `texts/*_long.txt`, of the kind `other`. `all` lists and
+/// ranks the candidates of a folder. `PromptSearch` then uses the best one, or asks the user about it.
 struct PromptCandidate {
     /// From the strongest evidence to the weakest.
     enum Kind: Comparable {
@@ -30,7 +34,7 @@ struct PromptCandidate {
         let names = SampleNames(tree)
         var tables: [Table] = []
         var others: [PromptCandidate] = []
-        for alike in files.grouped(by: names.wildcard) {
+        for similarFiles in files.grouped(by: names.wildcard) {
             func table(_ file: String) -> Table? {
                 // The files that the user selects do not change what a table is.
                 var unselected = options
@@ -40,15 +44,16 @@ struct PromptCandidate {
                     Table(file, naming: index, unselected)
                 }
             }
-            let first = alike.prefix(inspectedFiles).compactMap(table)
+            let first = similarFiles.prefix(inspectedFiles).compactMap(table)
             if first.isEmpty {
-                let argument = alike.count == 1 ? alike[0] : names.wildcard(for: alike[0])
-                others.append(PromptCandidate(kind: .other, files: alike, argument: argument))
+                let argument =
+                    similarFiles.count == 1 ? similarFiles[0] : names.wildcard(for: similarFiles[0])
+                others.append(PromptCandidate(kind: .other, files: similarFiles, argument: argument))
                 continue
             }
-            let found = first + alike.dropFirst(inspectedFiles).compactMap(table)
+            let found = first + similarFiles.dropFirst(inspectedFiles).compactMap(table)
             tables += found
-            others += Set(alike).subtracting(found.map(\.file)).sorted().map {
+            others += Set(similarFiles).subtracting(found.map(\.file)).sorted().map {
                 PromptCandidate(kind: .other, files: [$0], argument: $0)
             }
         }

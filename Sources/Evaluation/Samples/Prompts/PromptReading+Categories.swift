@@ -2,8 +2,10 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Gives each sample the prompt of its own row, or else of its category. That may be its assigned category, a folder around
-    /// it, or the beginning of its name. The entries are named by the samples' ids. Returns nil if no column names categories.
+    /// Reads a table that has one prompt for a whole category. The row `boats,a boat drifts` then applies to a sample with the
+    /// category `boats`, to `boats/sea.png`, and to `boats_3.png`. A row with the sample's own name takes precedence.
+    ///
+    /// The result has one entry for each sample, named by its id. It is nil if no column names categories.
     init?(categoriesIn readings: [PromptReading], of samples: [Sample]) {
         let hasOwnKey = readings.count > 1 && readings.contains { [.videos, .images].contains($0.kind) }
         let candidates = hasOwnKey ? [] : readings.filter { $0.conflict == nil && $0.kind <= .unknown }

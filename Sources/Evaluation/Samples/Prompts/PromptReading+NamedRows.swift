@@ -2,8 +2,11 @@ import Files
 import Records
 
 extension PromptReading {
-    /// Reads tables as the test set of finished videos, which are named after its files or its samples, such as `film@100`. The
-    /// entries are named by the videos' ids. Returns nil if no column has such names.
+    /// Finds the row of each generated video in the tables of the test set that it was made from.
+    ///
+    /// The video `film.mp4` gets the row that names the file `film`. If several rows name that file, a suffix chooses among them:
+    /// `film@100` is the row whose section starts at frame 100, and `film (2)` is the second row. The result has one entry for
+    /// each video, named by its id. It is nil if no column has such names.
     ///
     /// - Throws: `TestSetError` for a fault in a row that a video has.
     init?(rowsOf files: [String], naming videos: [Sample], options: InputOptions) throws {

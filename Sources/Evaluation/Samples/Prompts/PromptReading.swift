@@ -1,6 +1,10 @@
 import Files
 
 /// One way to read a file of prompts: with one of its columns as the key, or without a key.
+///
+/// The *key* is the column that names the videos, and it is often unknown. So `all` makes one reading for each column. For the
+/// row `fox,42,a fox runs`, one reading has the entry `fox` → "a fox runs", and another `42` → "a fox runs". `PromptAssignment`
+/// then keeps the reading whose names fit the videos.
 struct PromptReading {
     /// The kind of key column that its header and cells suggest, from the strongest hint to the weakest.
     enum Kind: Comparable {

@@ -3,6 +3,9 @@ import Records
 
 // Checks that throw a question if a match of prompts with files looks doubtful. They are all skipped if the user gives
 // `--match`.
+//
+// A *question* is an error that proposes options. A typical case is a list with the lines `Animals:` and `a fox runs`. Its first
+// line is probably a heading, and taking it for a prompt would give every later video the wrong one.
 extension PromptSource {
     /// Throws if a guessed match leaves lines of the list unused.
     ///
@@ -49,12 +52,14 @@ extension PromptSource {
     func requireNoHeadings(in lines: [String]) throws {
         let filled = lines.filter { !$0.isEmpty }
         let followed = zip(lines, lines.dropFirst()).filter { !$1.isEmpty }
-        let setOff = zip(filled, filled.dropFirst()).filter { Self.isSetOff($0) && !Self.isSetOff($1) }
+        let possibleHeadings = zip(filled, filled.dropFirst()).filter {
+            Self.looksLikeHeading($0) && !Self.looksLikeHeading($1)
+        }
         // One prompt of many may be written in any way.
-        let isPattern = setOff.count > 1 || setOff.first?.0 == filled.first
+        let isPattern = possibleHeadings.count > 1 || possibleHeadings.first?.0 == filled.first
         guard choice == nil,
             let (heading, _) = followed.first(where: { $0.0.hasSuffix(":") })
-                ?? (isPattern ? setOff.first : nil)
+                ?? (isPattern ? possibleHeadings.first : nil)
         else { return }
         throw TestSetError.question(
             InputQuestion(
@@ -66,7 +71,7 @@ extension PromptSource {
     }
 
     /// Whether a line has a few words between marks, or in capitals.
-    private static func isSetOff(_ line: String) -> Bool {
+    private static func looksLikeHeading(_ line: String) -> Bool {
         guard line.split(separator: " ").count(where: { $0.contains(where: \.isLetter) }) <= 5,
             line.contains(where: \.isLetter)
         else { return false }
@@ -79,8 +84,8 @@ extension PromptSource {
     /// Throws if a shared caption has as many lines as there are samples that share it, because it may be a list of prompts.
     func requireNoListAsCaption(of samples: [Sample]) throws {
         guard choice == nil, PathKind(at: file) == .folder else { return }
-        let sharing = samples.filter(\.hasPrompt).twins(by: \.prompt).first { alike in
-            ManifestText.lines(alike[0].prompt ?? "").count { !$0.isEmpty } == alike.count
+        let sharing = samples.filter(\.hasPrompt).twins(by: \.prompt).first { sharingSamples in
+            ManifestText.lines(sharingSamples[0].prompt ?? "").count { !$0.isEmpty } == sharingSamples.count
         }
         guard let sharing else { return }
         throw TestSetError.question(

@@ -6,6 +6,11 @@ import Foundation
 /// Prompts are matched by name if the file has names. Otherwise, line n of `prompts.txt` belongs to the file on line n of a
 /// `videos.txt` or `images.txt` next to it. Without such a list, lines are looked for in the videos' names, or given to
 /// numbered videos in order.
+///
+/// For example, the line `fox: a fox runs` gives `fox_seed0.mp4` its prompt by name, and the plain line `a fox runs` gives it to
+/// `a_fox_runs.mp4`. There are two steps. `assign` tries the possible *readings* of the file (each column as the key, or plain
+/// lines), and returns the one that fits the samples. `give` then copies each matched row into its sample. An ambiguous file
+/// raises a *question*: an error that proposes options.
 struct PromptSource {
     let file: String
     let choice: SampleMatching.Choice?
@@ -119,7 +124,7 @@ struct PromptSource {
         let rowsByPrompt = Dictionary(grouping: reading.entries.indices) { reading.entries[$0].prompt }
         let folders = reading.kind == .none ? nil : CategoryFolders(of: videos, reading)
         for (index, var (partners, origin)) in zip(indices, zip(assignment.matching.partners, origins)) {
-            // A video's own caption finds its row more surely than a position does.
+            // If rows were matched by a guess and the video has a caption file, the only row with that caption is its row.
             if isGuess, samples[index].row.origins[.prompt] != .guessed, let caption = samples[index].prompt,
                 let promptRows = rowsByPrompt[caption], promptRows.count == 1
             {
@@ -134,6 +139,7 @@ struct PromptSource {
             if partners.count == 1 {
                 var entry = reading.entries[partners[0]]
                 let isRowUnknown = sharedPrompts.contains(entry.prompt)
+                // Videos that share a row are probably seeds of one sample. They get a group, which tests count as one unit.
                 if samples[index].group == nil || PresumedGroup.isLabel(samples[index].group) {
                     let row = [entry.name, entry.prompt].compactMap(\.self).joined(separator: ": ")
                     let isRelated =
@@ -244,14 +250,15 @@ struct PromptSource {
             return try similar.get()
         }
         if let found {
-            // With equally many rows, similar names keep what they also say about seeds, unless whole names contradict them.
+            // Both similar names (`found`) and exact names (`named`) match. The one with more rows wins. A tie goes to the
+            // similar names, which also reveal seeds, unless they may have chosen wrong rows.
             let prompts = Dictionary(named.entries.map { ($0.name, $0.prompt) }) { first, _ in first }
             let isContradicted = found.matching.pairs.contains { video, row in
                 guard let prompt = prompts[videos[video].id], !prompt.isEmpty else { return false }
                 return prompt != found.reading.entries[row].prompt
             }
-            let winsTie = tellsRowsApart || isContradicted || tables.count > 1
-            if named.entries.count < found.count + (winsTie ? 0 : 1) { return found }
+            let exactNamesWinTie = tellsRowsApart || isContradicted || tables.count > 1
+            if named.entries.count < found.count + (exactNamesWinTie ? 0 : 1) { return found }
         }
         return try best(of: [named], for: videos, by: choice)
     }

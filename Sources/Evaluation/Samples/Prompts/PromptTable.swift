@@ -2,6 +2,10 @@ import Files
 import Foundation
 
 /// A parsed file of prompts, keyed by the names of the videos or images that they belong to.
+///
+/// For example, the line `fox.mp4: a fox runs`, the JSON `{"fox": "a fox runs"}` and a CSV row `fox,a fox runs` each give one
+/// `Entry`. In a table it may be unclear which column has the names, so the file is kept in several *readings*, one for each such
+/// column. Matching with the videos later chooses among them.
 package struct PromptTable: Sendable {
     struct Entry {
         var name: String?
@@ -14,7 +18,8 @@ package struct PromptTable: Sendable {
         var moment: ListedMoment?
         var impliedCategory: String?
 
-        /// Gives a finished video the rest of the row.
+        /// Copies the row's other cells into a generated video: its image, reference video, category and labels. `origin` records
+        /// how the row was found.
         func complete(_ video: inout Sample, from file: String, origin: VideoRow.Origin) {
             func existing(_ path: String?) -> String? {
                 path.map { Manifest.resolved($0, in: record?.file ?? file) }.flatMap {
@@ -85,33 +90,33 @@ package struct PromptTable: Sendable {
     /// Joins several tables into one, skipping those without prompts.
     private static func joining(_ files: [String], _ options: InputOptions) throws -> PromptTable {
         var parts: [PromptTable] = []
-        var lack: TestSetError?
+        var firstError: TestSetError?
         for file in files {
             do {
                 parts.append(try PromptTable(single: file, options))
             } catch let error as TestSetError {
                 switch error {
-                case .missingColumn, .empty, .badField: lack = lack ?? error
+                case .missingColumn, .empty, .badField: firstError = firstError ?? error
                 default: throw error
                 }
             }
         }
         guard let first = parts.indices.max(by: { parts[$0].readings.count < parts[$1].readings.count })
         else {
-            throw lack ?? TestSetError.empty(file: files[0], expected: "at least one prompt")
+            throw firstError ?? TestSetError.empty(file: files[0], expected: "at least one prompt")
         }
-        var whole = parts.remove(at: first)
+        var joined = parts.remove(at: first)
         for part in parts {
-            for (index, reading) in whole.readings.enumerated() {
+            for (index, reading) in joined.readings.enumerated() {
                 guard
-                    let alike = part.readings.first(where: {
+                    let sameReading = part.readings.first(where: {
                         $0.column == reading.column && $0.kind == reading.kind
                     })
                 else { continue }
-                whole.readings[index].add(alike, of: part.file)
+                joined.readings[index].add(sameReading, of: part.file)
             }
         }
-        return whole
+        return joined
     }
 
     private func requireEntries() throws {

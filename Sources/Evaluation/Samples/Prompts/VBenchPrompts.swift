@@ -4,6 +4,9 @@ import Foundation
 /// VBench's `VBench_full_info.json`: prompts with their labels, and the dimensions that each is scored in.
 ///
 /// A video's category names its dimensions, so that every metric can be restricted to its own prompts.
+///
+/// A *dimension* is one of VBench's metrics. For example, `a red car-0.mp4` gets the prompt "a red car", the colour label `red`
+/// and the category `color`.
 package struct VBenchPrompts: Sendable {
     private struct Entry {
         /// The first of its dimensions, after which VBench names the folder of its videos.
@@ -61,13 +64,13 @@ package struct VBenchPrompts: Sendable {
     ///
     /// - Throws: `TestSetError` if no video has one of the prompts.
     func give(to samples: inout [Sample], counts: inout FileCounts) throws {
-        var others: [String] = []
+        var unlistedVideos: [String] = []
         for index in samples.indices {
             let name = (samples[index].video ?? samples[index].id).fileName.withoutEnding
             let candidates = [name.replacing(#/-[0-9]+$/#, with: ""), name, samples[index].prompt ?? ""]
             guard let prompt = candidates.first(where: { entries[$0] != nil }), let all = entries[prompt]
             else {
-                others.append(samples[index].id)
+                unlistedVideos.append(samples[index].id)
                 continue
             }
             // In VBench's layout, a prompt with two entries has its videos in two folders.
@@ -82,15 +85,15 @@ package struct VBenchPrompts: Sendable {
             samples[index].labels = matching.reduce(SemanticLabels()) { $0.completed(by: $1.labels) }.nonEmpty
             samples[index].row.dimensions = matching.flatMap(\.dimensions)
         }
-        guard let example = others.first else { return }
-        guard others.count < samples.count else {
+        guard let example = unlistedVideos.first else { return }
+        guard unlistedVideos.count < samples.count else {
             throw TestSetError.unmatched(
                 "\(file): no video has one of VBench's prompts; expected names such as “a red car-0.mp4”, "
                     + "found “\(example)”")
         }
         counts.note(
             .routine(
-                "\(others.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
+                "\(unlistedVideos.count) of \(samples.count) videos have none of VBench's prompts, such as “\(example)”; "
                     + "VBench's dimensions are not computed on them"))
     }
 }

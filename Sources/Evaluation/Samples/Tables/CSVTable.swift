@@ -17,7 +17,7 @@ enum CSVTable {
         } catch {
             throw TestSetError.syntax(file: file, line: error.line, reason: error.reason)
         }
-        rows.removeFirst(titles(above: rows))
+        rows.removeFirst(rowsAboveHeader(in: rows))
         guard var names = rows.first?.cells else {
             throw TestSetError.empty(file: file, expected: "a header line and at least one sample")
         }
@@ -49,7 +49,7 @@ enum CSVTable {
     }
 
     /// The number of rows above the header: comments, and titles or dates, which fill fewer cells.
-    private static func titles(above rows: [Row]) -> Int {
+    private static func rowsAboveHeader(in rows: [Row]) -> Int {
         let first = rows.prefix(10)
         let header = first.indices.first { index in
             rows[index].cells.contains { cell in
@@ -86,12 +86,12 @@ enum CSVTable {
                 lines[lines.count - 1][scalar, default: 0] += 1
             }
         }
-        func agreeing(_ candidate: Unicode.Scalar) -> Int {
+        func linesWithEqualCount(_ candidate: Unicode.Scalar) -> Int {
             Dictionary(grouping: lines.compactMap { $0[candidate] }, by: \.self).values.map(\.count).max()
                 ?? 0
         }
         let usual: Unicode.Scalar = file.lowercased().hasSuffix("tsv") ? "\t" : ","
-        let best = candidates.max { agreeing($0) < agreeing($1) } ?? usual
-        return (agreeing(best) > agreeing(usual) ? best : usual, text[...])
+        let best = candidates.max { linesWithEqualCount($0) < linesWithEqualCount($1) } ?? usual
+        return (linesWithEqualCount(best) > linesWithEqualCount(usual) ? best : usual, text[...])
     }
 }

@@ -1,6 +1,10 @@
 import Files
 
 /// A table stored by columns, with tests that recognise a column by its header and its cells.
+///
+/// Users' tables have any headers, or none. For example, with the columns `clip`, `score` and `what_happens`, `promptColumns`
+/// chooses the last, because it is the only one whose cells are sentences. It prefers a column that the user names, then a usual
+/// header, then a header with a word such as `prompt` or `text`.
 struct ColumnTable {
     struct Column {
         /// The header as written, or the column's number if the table has no header.
@@ -163,36 +167,46 @@ struct ColumnTable {
     func promptColumns(_ options: InputOptions, key: Int? = nil) throws -> [Int] {
         if isDeclined(options.promptColumn) { return [] }
         if let written = options.promptColumn { return [try index(of: written, option: "--prompt-column")] }
-        let usual = ManifestColumns.prompt.compactMap { name in columns.firstIndex { $0.name == name } }
-            .filter { $0 != key }
-        let texts = columns.indices.filter { index in
+        let withUsualHeader = ManifestColumns.prompt.compactMap { name in
+            columns.firstIndex { $0.name == name }
+        }
+        .filter { $0 != key }
+        let textColumns = columns.indices.filter { index in
             let column = columns[index]
             return index != key && column.cells.contains { $0 != nil } && !column.holdsNumbers
                 && !column.holdsFiles && !column.isNamed(withOneOf: Self.otherTextWords)
                 && column.name != ManifestColumns.origin
         }
-        if usual.contains(where: texts.contains) { return usual.filter(texts.contains) }
+        if withUsualHeader.contains(where: textColumns.contains) {
+            return withUsualHeader.filter(textColumns.contains)
+        }
         // Of two columns without a header, the second has the prompts unless it names files.
-        if columns.count == 2, !columns[0].hasHeader, let last = texts.last,
-            !texts.dropLast().contains(where: { columns[$0].holdsSentences && !columns[last].holdsSentences })
+        if columns.count == 2, !columns[0].hasHeader, let last = textColumns.last,
+            !textColumns.dropLast().contains(where: {
+                columns[$0].holdsSentences && !columns[last].holdsSentences
+            })
         {
             return [last]
         }
-        let tiers = [
-            texts.filter { columns[$0].isNamed(withOneOf: Self.promptWords) },
-            texts.filter { columns[$0].isNamed(withOneOf: Self.textWords) },
-            texts.filter { columns[$0].holdsSentences },
+        let candidatesByEvidence = [
+            textColumns.filter { columns[$0].isNamed(withOneOf: Self.promptWords) },
+            textColumns.filter { columns[$0].isNamed(withOneOf: Self.textWords) },
+            textColumns.filter { columns[$0].holdsSentences },
         ]
         // Some datasets call their captions labels.
         let labels = columns.indices.filter { $0 != key && columns[$0].isLabelOfEachRow }
-        if tiers.allSatisfy(\.isEmpty), usual.isEmpty, labels.count == 1, columns[labels[0]].holdsSentences {
+        if candidatesByEvidence.allSatisfy(\.isEmpty), withUsualHeader.isEmpty, labels.count == 1,
+            columns[labels[0]].holdsSentences
+        {
             return labels
         }
-        guard var found = tiers.first(where: { !$0.isEmpty }) else { return usual }
+        guard var found = candidatesByEvidence.first(where: { !$0.isEmpty }) else { return withUsualHeader }
         if found.count > 1, found.contains(where: { columns[$0].holdsSentences }) {
             found = found.filter { columns[$0].holdsSentences }
         }
-        if tiers[0].isEmpty, tiers[1].isEmpty { found = (found + labels).sorted() }
+        if candidatesByEvidence[0].isEmpty, candidatesByEvidence[1].isEmpty {
+            found = (found + labels).sorted()
+        }
         guard found.count == 1 else {
             let headers = found.map { columns[$0].header }
             throw TestSetError.question(

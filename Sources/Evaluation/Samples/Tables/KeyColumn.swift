@@ -3,6 +3,10 @@ import Foundation
 import Records
 
 /// The column of a table whose cells name the files of a folder.
+///
+/// For example, a folder has `clips/fox.mp4` and `clips/owl.mp4`, and a table has the columns `videoid` (`fox`, `owl`) and
+/// `caption`. `best` looks up the cells of each plausible column in an index of the files, and returns `videoid`, with the file
+/// of each row. A cell may lack the file's folders, its extension, or numbers at the end of its name.
 struct KeyColumn {
     let index: Int
     let kind: PromptReading.Kind
@@ -48,13 +52,13 @@ struct KeyColumn {
         let ofFiles = found.filter { $0.kind == .videos }
         let candidates = ofFiles.isEmpty ? found : ofFiles
 
-        let most = candidates.map(\.count).max()
-        var equals = candidates.filter { $0.count == most }.sorted { $0.kind < $1.kind }
-        // Beside `P01_13`, the column with `P01` fits too if any row has a 13.
-        if !equals.allSatisfy(\.needsNumbers) { equals.removeAll(where: \.needsNumbers) }
-        guard var best = equals.first else { return nil }
+        let largestCount = candidates.map(\.count).max()
+        var tied = candidates.filter { $0.count == largestCount }.sorted { $0.kind < $1.kind }
+        // The file `P01_13.mp4` fits a column with `P01_13`, but also one with `P01` if the row has a 13. Prefer whole names.
+        if !tied.allSatisfy(\.needsNumbers) { tied.removeAll(where: \.needsNumbers) }
+        guard var best = tied.first else { return nil }
         guard best.kind == .videos else {
-            let hasRival = equals.contains { $0.files != best.files && Set($0.files) == Set(best.files) }
+            let hasRival = tied.contains { $0.files != best.files && Set($0.files) == Set(best.files) }
             return hasRival ? nil : best
         }
         // Some rows may have an image, and others a video or an id.
@@ -75,19 +79,19 @@ struct KeyColumn {
         let cells = table.columns[position].cells
         let categories = roles.column(of: .category)?.cells
         let prefersImages = roles.column(of: .image)?.header == table.columns[position].header
-        // A name that many rows repeat, such as `video.mp4`, may fit as many files.
-        var ofAmbiguousNames: [[String?]: [FileIndex.Match]] = [:]
+        // Many rows may have the same cell, such as `video.mp4`, which fits many files. Search for it only once.
+        var cachedAmbiguousMatches: [[String?]: [FileIndex.Match]] = [:]
         let matches = cells.indices.map { row -> [FileIndex.Match] in
             guard let cell = cells[row] else { return [] }
             let category = categories?[row]
-            if let known = ofAmbiguousNames[[cell, category]] { return known }
+            if let known = cachedAmbiguousMatches[[cell, category]] { return known }
             let found = index.bestMatches(
                 of: cell, category: category, among: folders, prefersImages: prefersImages,
                 row: table.columns.compactMap { $0.cells[row] })
             if found.count > 1,
                 FileKind(path: cell).isMedia || !FileIndex.continues(found[0].path, name: cell)
             {
-                ofAmbiguousNames[[cell, category]] = found
+                cachedAmbiguousMatches[[cell, category]] = found
             }
             return found
         }
@@ -103,12 +107,12 @@ struct KeyColumn {
         for rows in cells.indices.filter({ !matches[$0].isEmpty }).grouped(by: { matches[$0][0].path }) {
             // The row of `dog/1.mp4` must not get the file that the row of `cat/1.mp4` names better.
             let rank = rows.map { matches[$0][0].rank }.max()
-            let owners = rows.filter { matches[$0][0].rank == rank }
-            let names = owners.compactMap { cells[$0] }.uniqued()
-            let paths = matches[owners[0]].map(\.path)
-            if paths.count > 1 { note("“\(names[0])” may be \(paths[0]) or \(paths[1])", in: owners[0]) }
-            if names.count > 1 { note("\(paths[0]) may be “\(names[0])” or “\(names[1])”", in: owners[0]) }
-            for row in owners { files[row] = paths[0] }
+            let bestRows = rows.filter { matches[$0][0].rank == rank }
+            let names = bestRows.compactMap { cells[$0] }.uniqued()
+            let paths = matches[bestRows[0]].map(\.path)
+            if paths.count > 1 { note("“\(names[0])” may be \(paths[0]) or \(paths[1])", in: bestRows[0]) }
+            if names.count > 1 { note("\(paths[0]) may be “\(names[0])” or “\(names[1])”", in: bestRows[0]) }
+            for row in bestRows { files[row] = paths[0] }
             if FileIndex.continues(paths[0], name: names[0]) { needsNumbers = true }
         }
     }
@@ -131,7 +135,8 @@ extension FileIndex {
     ///
     /// - Parameter category: the row's category, which may be the folder of a file that is named without one.
     /// - Parameter folders: tells which files belong to other categories.
-    /// - Parameter row: the other cells. A clip such as `ID_000010_000020.mp4` belongs to the row of `ID` that has both its numbers.
+    /// - Parameter row: the other cells. A clip such as `ID_000010_000020.mp4` belongs to the row of `ID` that has both its
+    ///   numbers.
     func bestMatches(
         of cell: String, category: String?, among folders: CategoryFolders?, prefersImages: Bool,
         row: @autoclosure () -> [String] = []

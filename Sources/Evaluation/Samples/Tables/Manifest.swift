@@ -6,6 +6,14 @@ import Media
 /// The samples of a manifest: a CSV, JSON or YAML table whose rows give the paths of images or videos, with prompts and labels.
 ///
 /// A manifest lists either the inputs of a test set or finished videos to score.
+///
+/// For example, the row `boats/sea.png,a calm sea` under the header `image,prompt` becomes the sample `sea` in the category
+/// `boats`. The private initialiser has the steps:
+/// 1. It decides the *role* of each column, such as image or prompt.
+/// 2. It makes a sample of each row, and looks for its files.
+/// 3. For finished videos, it reads each row's sample, seed and factors.
+/// 4. It applies *moments*: start and end columns that select a section of a longer video.
+/// 5. It makes the ids unique, and assigns categories.
 package struct Manifest: Sendable {
     let file: String
     /// The samples in the order of the file. Their paths are absolute or relative to the working directory.
@@ -37,7 +45,8 @@ package struct Manifest: Sendable {
     ) throws {
         let rows = try TableRows(file: file, namesPaths: true)
         if isComplete, rows.records.count > 10 * TableRows.inspected {
-            // Looking for each file of a dataset that lies elsewhere would take minutes.
+            // Check the first rows of a long table alone. If the dataset lies elsewhere, this fails at once, whereas looking
+            // for every file would take minutes.
             var head = rows
             head.keepRows(naming: FileIndex(endings: []), options)
             do {
@@ -145,7 +154,7 @@ package struct Manifest: Sendable {
     /// Returns the samples' paths with absolute ones made relative: to the manifest's folder, or else to the common folder of
     /// all such files. This keeps ids, seeds and categories the same in every copy of a project.
     private func portablePaths(_ written: [String]) -> [String] {
-        let home = file.standardizedPath.parentFolder + "/"
+        let manifestFolder = file.standardizedPath.parentFolder + "/"
         let absolute = samples.indices.filter { samples[$0].files[0].hasPrefix("/") }
         var common = absolute.first.map { samples[$0].files[0].parentFolder } ?? "/"
         for index in absolute {
@@ -157,7 +166,8 @@ package struct Manifest: Sendable {
         for index in absolute {
             let path = samples[index].files[0]
             let base =
-                [file.hasPrefix("/") ? file.parentFolder + "/" : home, home].first(where: path.hasPrefix)
+                [file.hasPrefix("/") ? file.parentFolder + "/" : manifestFolder, manifestFolder].first(
+                    where: path.hasPrefix)
                 ?? common
             paths[index] = String(path.dropFirst(base.count).drop { $0 == "/" })
         }
@@ -175,8 +185,8 @@ package struct Manifest: Sendable {
     }
 
     func requireVideos() throws {
-        guard let lone = samples.first(where: { $0.video == nil }) else { return }
-        throw TestSetError.definition(file: file, reason: "sample “\(lone.id)” has no video")
+        guard let withoutVideo = samples.first(where: { $0.video == nil }) else { return }
+        throw TestSetError.definition(file: file, reason: "sample “\(withoutVideo.id)” has no video")
     }
 
     private static func require(header: [String], file: String) throws {
@@ -238,9 +248,9 @@ package struct Manifest: Sendable {
                 missing.append(.init(line: entry.line, column: entry.name, path: entry.text))
             }
             let isImageColumn = names == ManifestColumns.image
-            let leavesKindOpen =
+            let mayBeImageOrVideo =
                 ManifestColumns.eitherKind.contains(entry.name) || isImageColumn && roles.mayHoldAnimations
-            let isImage = leavesKindOpen ? FileKind(reading: path) == .image : isImageColumn
+            let isImage = mayBeImageOrVideo ? FileKind(reading: path) == .image : isImageColumn
             if names == ManifestColumns.reference {
                 sample.reference = path
             } else if isImage {

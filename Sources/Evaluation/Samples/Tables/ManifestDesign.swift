@@ -1,6 +1,10 @@
 import Files
 
 /// Reads the sample, seed and factors of each row in a manifest of finished videos.
+///
+/// A *factor* is a setting that the experiment varies. For example, take a table with the columns `video`, `prompt`, `seed` and
+/// `cfg`, in which every prompt occurs with `cfg` 5 and 7.5. Rows with the same prompt become one sample, and `cfg` becomes a
+/// factor with two *levels*. A column such as `job_id`, which differs in every row, does not.
 struct ManifestDesign {
     private(set) var videos: [Sample]
     private(set) var notes: [String] = []
@@ -51,7 +55,7 @@ struct ManifestDesign {
     }
 
     /// Whether no two of a sample's rows have the same variant and seed.
-    private func areToldApart(_ rows: [Int]) -> Bool {
+    private func haveDistinctVariantsOrSeeds(_ rows: [Int]) -> Bool {
         rows.twins { [videos[$0].variant, videos[$0].row.seed?.description] }.isEmpty
     }
 
@@ -75,7 +79,7 @@ struct ManifestDesign {
             }
         }
         let nested = records[0].fields.filter { if case .record = $0.value { true } else { false } }
-        if !nested.isEmpty, !samples.allSatisfy(areToldApart) {
+        if !nested.isEmpty, !samples.allSatisfy(haveDistinctVariantsOrSeeds) {
             notes.append(
                 "\(table.file): the fields inside \(TestSetError.list(nested.map(\.name))) are ignored; move a seed or "
                     + "a factor to the top level of each row")
@@ -92,11 +96,11 @@ struct ManifestDesign {
         videos.indices.grouped { videos[$0].model }.contains { rows in
             let levels = Set(rows.map { column.cells[$0] }).count
             let samples = Set(rows.map(sampleKey)).count
-            let filled = Set(rows.map { sampleKey($0) + [column.cells[$0]] }).count
+            let combinations = Set(rows.map { sampleKey($0) + [column.cells[$0]] }).count
             let seeds = rows.grouped { videos[$0].row.seed }
-            let repeatsSeed =
+            let mirrorsSeed =
                 seeds.count == levels && seeds.allSatisfy { Set($0.map { column.cells[$0] }).count == 1 }
-            return levels > 1 && samples > 1 && !repeatsSeed && 4 * filled >= 3 * samples * levels
+            return levels > 1 && samples > 1 && !mirrorsSeed && 4 * combinations >= 3 * samples * levels
         }
     }
 
@@ -104,7 +108,7 @@ struct ManifestDesign {
     private mutating func joinEqualInputs() {
         let samples = videos.indices.grouped(by: sampleKey)
         let areRepeated = samples.contains { rows in !rows.twins { videos[$0].model }.isEmpty }
-        guard samples.count > 1, areRepeated, samples.allSatisfy(areToldApart),
+        guard samples.count > 1, areRepeated, samples.allSatisfy(haveDistinctVariantsOrSeeds),
             videos.allSatisfy({ $0.row.sample == nil })
         else { return }
 

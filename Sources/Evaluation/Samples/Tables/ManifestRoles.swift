@@ -2,6 +2,10 @@ import Files
 
 /// Decides what each column of a table means: from `--column`, from its header, or else from its cells. Manifests, tables of
 /// prompts and datasets' annotations are all read through it.
+///
+/// A *role* is such a meaning: image, video, prompt, category and so on. For example, with the columns `img_file` and `caption`,
+/// the second is the prompt by its header, and `findFiles` makes the first the image because its cells end in `.png`. `renamed`
+/// then gives the rows standard headers, so that later code looks only for those.
 package struct ManifestRoles {
     /// The columns as they are written.
     let table: ColumnTable
@@ -10,11 +14,11 @@ package struct ManifestRoles {
     private(set) var warnings: [String] = []
     private let options: InputOptions
     /// A column such as `domain` that groups the rows of a table without categories.
-    private var grouping: ColumnTable.Column?
+    private var groupingColumn: ColumnTable.Column?
     /// The roles that a column has regardless of its header.
     private var assigned: [ColumnRole: ColumnTable.Column] = [:]
     /// The roles that are already decided, so that headers no longer matter for them.
-    private var closed: Set<ColumnRole> = []
+    private var decidedRoles: Set<ColumnRole> = []
 
     /// Headers of files that are neither the input image nor the video.
     static let otherFileWords: Set<String> = [
@@ -38,15 +42,16 @@ package struct ManifestRoles {
         }
 
         // Some datasets call their captions labels.
-        if !closed.contains(.category), let label = column(of: .category), label.isLabelOfEachRow,
+        if !decidedRoles.contains(.category), let label = column(of: .category), label.isLabelOfEachRow,
             label.holdsSentences, column(of: .prompt) == nil
         {
             assign(.category, to: nil)
         }
         if options.columns[.category] == nil, column(of: .category) == nil {
-            let columns = ManifestColumns.grouping.compactMap { name in freeColumns.first { $0.name == name }
+            let columns = ManifestColumns.grouping.compactMap { name in
+                unassignedColumns.first { $0.name == name }
             }
-            grouping = columns.first(where: \.groupsRows)
+            groupingColumn = columns.first(where: \.groupsRows)
         }
     }
 
@@ -65,11 +70,11 @@ package struct ManifestRoles {
     /// Gives a role to a column, or to no column if `column` is nil.
     mutating func assign(_ role: ColumnRole, to column: ColumnTable.Column?) {
         assigned[role] = column
-        if column?.header == grouping?.header { grouping = nil }
-        closed.insert(role)
+        if column?.header == groupingColumn?.header { groupingColumn = nil }
+        decidedRoles.insert(role)
     }
 
-    private var freeColumns: [ColumnTable.Column] {
+    private var unassignedColumns: [ColumnTable.Column] {
         table.columns.filter { column in !assigned.values.contains { $0.name == column.name } }
     }
 
@@ -86,16 +91,16 @@ package struct ManifestRoles {
     }
 
     func column(of role: ColumnRole) -> ColumnTable.Column? {
-        guard !closed.contains(role) else { return assigned[role] }
-        let free = freeColumns
+        guard !decidedRoles.contains(role) else { return assigned[role] }
+        let free = unassignedColumns
         return role.headers.lazy.compactMap { name in free.first { $0.name == name } }.first
     }
 
     func impliedCategory(of record: ManifestRecord) -> String? {
-        grouping.flatMap { record.field([$0.name])?.value.singleText }
+        groupingColumn.flatMap { record.field([$0.name])?.value.singleText }
     }
 
-    func isDecided(_ role: ColumnRole) -> Bool { closed.contains(role) }
+    func isDecided(_ role: ColumnRole) -> Bool { decidedRoles.contains(role) }
 
     var hasFiles: Bool { column(of: .image) != nil || column(of: .video) != nil }
     /// Whether it has categories and nothing that may be prompts, like the table of an action dataset.
@@ -110,10 +115,10 @@ package struct ManifestRoles {
 
     /// Gives the rows the usual headers of their roles.
     func renamed(_ records: [ManifestRecord]) -> [ManifestRecord] {
-        guard !closed.isEmpty else { return records }
+        guard !decidedRoles.isEmpty else { return records }
         var replacements: [String: [ManifestRecord.Field]] = [:]
         // A video's id does not replace its sample.
-        for header in closed.flatMap(\.headers) where !ManifestColumns.sample.contains(header) {
+        for header in decidedRoles.flatMap(\.headers) where !ManifestColumns.sample.contains(header) {
             replacements[header] = []
         }
         for role in ColumnRole.allCases where role.momentPart == nil {
@@ -135,15 +140,16 @@ extension ManifestRoles {
     /// - Throws: `TestSetError` if prompts are needed, and several columns are equally likely.
     mutating func findPrompts(key: Int?) throws {
         let isWrittenTable = Set(table.columns.map(\.name)).isSuperset(of: ManifestColumns.ofWrittenTable)
-        guard !closed.contains(.prompt), !isWrittenTable else { return }
+        guard !decidedRoles.contains(.prompt), !isWrittenTable else { return }
         do {
             guard let index = try table.promptColumns(options, key: key).first else { return }
             let column = table.columns[index]
-            guard
+            // A column with a known header keeps its usual role. With a key column, only a usual prompt header counts as known.
+            let needsRole =
                 key != nil
-                    ? !ManifestColumns.prompt.contains(column.name)
-                    : !ManifestColumns.known.contains(column.name) || column.isLabelOfEachRow
-            else { return }
+                ? !ManifestColumns.prompt.contains(column.name)
+                : !ManifestColumns.known.contains(column.name) || column.isLabelOfEachRow
+            guard needsRole else { return }
             assign(.prompt, to: column)
             if let warning = column.warningAsPrompt { warnings.append("\(table.file): \(warning)") }
         } catch let error as TestSetError where !options.needsPrompts {
@@ -152,8 +158,8 @@ extension ManifestRoles {
     }
 
     private func candidates(for role: ColumnRole) -> [ColumnTable.Column] {
-        guard !closed.contains(role) else { return [] }
-        return freeColumns.filter { column in
+        guard !decidedRoles.contains(role) else { return [] }
+        return unassignedColumns.filter { column in
             !ManifestColumns.reference.contains(column.name)
                 && !column.isNamed(withOneOf: Self.otherFileWords)
                 && (role == .image ? column.holdsImages : column.holdsVideos)
@@ -206,9 +212,9 @@ extension ManifestRoles {
             parts.append(column.header == name ? name : "\(name) ← \(column.header)")
             used.insert(column.header)
         }
-        if let grouping {
-            parts.append("category ← folders or else \(grouping.header)")
-            used.insert(grouping.header)
+        if let groupingColumn {
+            parts.append("category ← folders or else \(groupingColumn.header)")
+            used.insert(groupingColumn.header)
         }
         if let key, used.insert(key.header).inserted {
             parts.insert(key.header == "name" ? "name" : "name ← \(key.header)", at: 0)
@@ -220,7 +226,7 @@ extension ManifestRoles {
 
         let line = "columns of \(table.file): \(parts.joined(separator: ", "))"
         guard !unused.isEmpty else { return line }
-        let wanted: [ColumnRole] = grouping == nil ? [.prompt, .category] : [.prompt]
+        let wanted: [ColumnRole] = groupingColumn == nil ? [.prompt, .category] : [.prompt]
         let role = wanted.first { column(of: $0) == nil }?.rawValue ?? "ROLE"
         return "\(line); unused: \(unused.joined(separator: ", ")) (to use one, add --column \(role)=HEADER)"
     }

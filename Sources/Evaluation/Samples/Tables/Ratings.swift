@@ -5,6 +5,9 @@ import Foundation
 ///
 /// Columns: the video (a file, or a name that its sample goes by), `metric` and `value`, or one named like every metric;
 /// optionally `judge`, the model and `index`. A column of text is no metric.
+///
+/// For example, the row `fox.mp4,4,3` under the header `video,naturalness,motion` gives two ratings. So do the rows
+/// `fox.mp4,naturalness,4` and `fox.mp4,motion,3` under `video,metric,value`.
 package struct Ratings: Sendable {
     struct Rating: Sendable {
         var line: Int

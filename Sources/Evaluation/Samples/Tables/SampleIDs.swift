@@ -6,6 +6,9 @@ import Records
 ///
 /// Files of the same name are named by their paths (`cat/1`, `dog/1`). Moments of one video get their start (`clip@12s`), and
 /// further prompts for one image get a number (`boat (2)`).
+///
+/// A *moment* is a section of a longer video. Seeds are derived from ids, so a sample also records its *former* ids, which older
+/// versions gave it and which stored results may still use.
 struct SampleIDs {
     private let records: [ManifestRecord]
     /// The path of each sample's file, without the extension. It is nil if a column gives the id.
@@ -50,7 +53,7 @@ struct SampleIDs {
         if written != paths { formerPaths[.absolutePaths] = written }
         for (formerNaming, paths) in formerPaths {
             var former = plain
-            // No results can exist of a table that was rejected.
+            // If the older scheme gives duplicate ids, it rejected this table, and so no stored results use it.
             guard (try? tellApart(&former, paths: paths)) != nil else { continue }
             for index in samples.indices where samples[index].id != former[index].id {
                 samples[index].row.formerIDs[formerNaming] = former[index].id

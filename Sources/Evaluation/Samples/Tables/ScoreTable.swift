@@ -1,7 +1,11 @@
 import Files
 import Foundation
 
-/// The ratings of a table, matched with the samples of a test set as in `VideoMatch`.
+/// Assigns the ratings of an imported table to models and samples.
+///
+/// A row names a video, such as `SEINE/boats/1.mp4`. If that is one of the known `videos`, it takes their model and sample.
+/// Otherwise the name is matched with the samples' ids, here `boats/1`, and the folder `SEINE` gives the model. Rows that fit no
+/// sample are *strays*.
 package struct ScoreTable: Sendable {
     package struct Entry: Sendable, Hashable {
         /// The variant of the video that the row names. For an unknown video, it comes from the model column, the video's
@@ -141,19 +145,19 @@ extension ScoreTable {
             byPath = Dictionary(videos.map { ($0.file.standardizedPath, $0) }) { first, _ in first }
             guard !areOfOneModel else { return }
 
-            var holders: [String: [String]] = [:]
+            var videosByAncestor: [String: [String]] = [:]
             for path in byPath.keys {
                 for name in sequence(first: path, next: \.parentFolder).prefix(while: { $0.count > 1 }) {
-                    holders[name, default: []].append(path)
+                    videosByAncestor[name, default: []].append(path)
                 }
             }
-            for (name, paths) in holders where paths.count == 1 {
+            for (name, paths) in videosByAncestor where paths.count == 1 {
                 index.add(paths[0], absolute: name, root: "/")
             }
         }
 
         func video(of rating: Ratings.Rating) -> Video? {
-            // A column `model` that knows none of the variants says something else, such as the checkpoint of a grid search.
+            // If the `model` cell names none of the variants, it means something else, such as a checkpoint, and is ignored.
             let isOfVariants = areOfOneModel || rating.model.map { models.spelt(like: $0) != nil } == true
             if var video = byPath[table.resolving(rating.video).standardizedPath] {
                 if isOfVariants, let model = rating.model { video.model = model }

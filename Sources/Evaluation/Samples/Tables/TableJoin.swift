@@ -3,18 +3,24 @@ import Foundation
 import Records
 
 /// Joins the samples of a test set with their rows in tables of prompts. The samples keep their ids, and so their seeds.
+///
+/// For example, a scan has found `boats/sea.png`, and a table has two rows for `sea.png` with different prompts. The join
+/// replaces the sample by `boats/sea` and `boats/sea (2)`.
+///
+/// `add` is called for each source of prompts. It first looks for cells that name the files exactly (`addNamedRows`), and
+/// otherwise matches by similar names or by order. It only collects the results; `apply` then replaces the samples.
 struct TableJoin {
     var remarks = TableRemarks()
     /// The samples that replace each original sample, by its id. An image with several rows becomes several samples.
-    private var described: [String: [Sample]] = [:]
+    private var replacements: [String: [Sample]] = [:]
 
     /// The index of the scanned folder. It is cached, because each subfolder may have a table.
     private var treeIndex: FileIndex?
 
     /// The images and videos that rows have named.
-    var files: [String] { described.values.joined().flatMap(\.files) }
+    var files: [String] { replacements.values.joined().flatMap(\.files) }
 
-    func hasRow(_ sample: Sample) -> Bool { described[sample.id] != nil }
+    func hasRow(_ sample: Sample) -> Bool { replacements[sample.id] != nil }
 
     private mutating func index(of tree: FileTree?) -> FileIndex? {
         treeIndex = treeIndex ?? tree.map(FileIndex.init)
@@ -28,14 +34,14 @@ struct TableJoin {
     private mutating func addNamedRows(
         of files: [String], to samples: [Sample], in tree: FileTree?, _ options: InputOptions
     ) throws -> Bool {
-        var owners: [String: Sample] = [:]
+        var samplesByFile: [String: Sample] = [:]
         for sample in samples {
             let isNamedByFile =
                 options.hasPattern || sample.id.fileName == sample.file?.fileName.withoutEnding
             guard isNamedByFile, sample.moment == nil else { return false }
-            for path in sample.files { owners[path] = sample }
+            for path in sample.files { samplesByFile[path] = sample }
         }
-        let paths = owners.keys.sorted()
+        let paths = samplesByFile.keys.sorted()
         let root = tree?.root ?? files[0].parentFolder
         let tables = try TestSetTable.all(in: files, naming: paths, below: root, options: options).filter {
             $0.describesSamples && (files.count > 1 || !$0.mayBeShifted(among: samples.count))
@@ -47,14 +53,14 @@ struct TableJoin {
         var parts: [[Sample]] = []
         for var table in tables {
             try table.locateFiles(in: index, keepsIDs: false, options)
-            parts += try table.samples(of: owners).grouped(by: \.id)
+            parts += try table.samples(of: samplesByFile).grouped(by: \.id)
             remarks.add(table.remarks)
         }
         for ofSample in parts.grouped(by: \.[0].id) {
             let different = ofSample.uniqued { rows in Set(rows.map { [$0.prompt, $0.video] }) }
             if different.count > 1 { remarks.isUncertain = true }
             let rows = Array(different.joined())
-            described[rows[0].id] = Self.named(rows, as: options.naming)
+            replacements[rows[0].id] = Self.named(rows, as: options.naming)
             remarks.describedFiles.formUnion(rows.compactMap(\.file))
         }
         return true
@@ -91,7 +97,7 @@ struct TableJoin {
                 return
             }
         } catch let error as TestSetError where error.isAboutOneCell {
-            // The matcher needs only the prompts, and the warning below names the cell.
+            // One bad cell is not fatal. The matching below needs only the prompts, and later warns about the cell.
         }
 
         var prompted = samples
@@ -117,7 +123,7 @@ struct TableJoin {
         remarks.describedFiles.formUnion(
             entries.filter { $1.prompt.isEmpty }.keys.compactMap { samples[$0].file })
         for index in samples.indices where entries[index] != nil || prompted[index] != samples[index] {
-            described[samples[index].id] = [prompted[index]]
+            replacements[samples[index].id] = [prompted[index]]
         }
 
         let indices = samples.indices.filter { entries[$0]?.record != nil }
@@ -136,7 +142,7 @@ struct TableJoin {
                 return sample
             }
             try table.placeMoments(in: &completed)
-            for sample in completed { described[sample.id] = [sample] }
+            for sample in completed { replacements[sample.id] = [sample] }
             remarks.add(table.remarks)
         } catch let error as TestSetError where error.isAboutOneCell {
             remarks.warnings.append("\(error.replacingAnswers(with: nil)), so only the prompts are used")
@@ -145,12 +151,13 @@ struct TableJoin {
 
     /// Replaces the samples that have rows. A file that a row has named as its image or reference is no sample of its own.
     func apply(to samples: inout [Sample], _ counts: inout FileCounts) {
-        guard !described.isEmpty else { return }
-        let taken = Set(files.map(\.standardizedPath))
+        guard !replacements.isEmpty else { return }
+        let filesNamedByRows = Set(files.map(\.standardizedPath))
         let joined = samples.flatMap { sample -> [Sample] in
-            let isTaken =
-                sample.prompt == nil && sample.files.allSatisfy { taken.contains($0.standardizedPath) }
-            return described[sample.id] ?? (isTaken ? [] : [sample])
+            let belongsToOtherSample =
+                sample.prompt == nil
+                && sample.files.allSatisfy { filesNamedByRows.contains($0.standardizedPath) }
+            return replacements[sample.id] ?? (belongsToOtherSample ? [] : [sample])
         }
         counts.samples += joined.count - samples.count
         samples = joined
@@ -170,18 +177,18 @@ extension TestSetTable {
             && listed == rows.count
     }
 
-    /// - Parameter owners: the samples that rows describe, by the paths of their files.
-    fileprivate mutating func samples(of owners: [String: Sample]) throws -> [Sample] {
-        // The hashes of stored test sets name only an unusual column.
+    /// - Parameter samplesByFile: the samples that rows describe, by the paths of their files.
+    fileprivate mutating func samples(of samplesByFile: [String: Sample]) throws -> [Sample] {
+        // `promptSource` is part of a test set's hash. It stays nil for a usual header, so that stored hashes remain valid.
         let column = roles.column(of: .prompt).flatMap {
             $0.hasHeader && !ManifestColumns.prompt.contains($0.name) ? $0.name : nil
         }
         var found: [Sample] = []
         for row in rows {
-            guard let ownSample = owners[row.file] else { continue }
-            var described = try sample(row, from: ownSample)
-            if row.record.field(ManifestColumns.prompt) != nil { described.promptSource = column }
-            found.append(described)
+            guard let ownSample = samplesByFile[row.file] else { continue }
+            var completed = try sample(row, from: ownSample)
+            if row.record.field(ManifestColumns.prompt) != nil { completed.promptSource = column }
+            found.append(completed)
         }
         try placeMoments(in: &found)
         return found

@@ -4,6 +4,10 @@ import Media
 import Records
 
 /// The rows of a table that lists samples, before its columns have roles.
+///
+/// It brings any table into the form of one row for each sample. For example, `{"image": "a.png", "prompts": ["x", "y"]}` becomes
+/// two rows. So does a video with two *moments* (sections with a start and an end). The end of this file builds the `FileIndex`
+/// in which the cells are looked up as file names.
 struct TableRows {
     let file: String
     private(set) var records: [ManifestRecord]
@@ -57,7 +61,8 @@ struct TableRows {
         records = records.prefix(Self.inspected) + kept
     }
 
-    /// Makes a row of each nested moment, of each prompt in a list, and of each pair in a stated column of spans. Returns the columns.
+    /// Makes a row of each nested moment, of each prompt in a list, and of each pair in a stated column of spans. Returns the
+    /// columns.
     ///
     /// - Parameter listsResults: a finished video has one prompt, so its list remains an error.
     mutating func columns(_ options: InputOptions, listsResults: Bool = false) -> ColumnTable {

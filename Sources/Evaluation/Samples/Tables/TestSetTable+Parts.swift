@@ -2,6 +2,10 @@ import Files
 import Records
 
 // Several tables that together describe a folder, such as one for each category.
+//
+// For example, `prompts/lift_prompts.json` and `prompts/push_prompts.json` have the *labels* `lift` and `push`. If both name a
+// file `1.png`, each table is restricted to the folder of its label, which is its *scope*. If instead they divide the files of
+// one folder, the labels become categories.
 extension TestSetTable {
     /// Reads the tables among `files` whose cells name some of the paths.
     ///
@@ -31,10 +35,10 @@ extension TestSetTable {
         }
 
         // Tables that are only numbered are no categories.
-        let areOnlyDivision =
+        let tablesAreCategories =
             Set(tables.files.map(\.parentFolder)).count == 1 && !tables.shareFiles
             && Set(labels.map(\.letters)).count == files.count
-        guard tables.count > 1, areOnlyDivision else { return tables }
+        guard tables.count > 1, tablesAreCategories else { return tables }
         let labelsByFile = Dictionary(zip(files, labels)) { first, _ in first }
         for index in tables.indices {
             tables[index].setDefaultCategory(labelsByFile[tables[index].file] ?? "")
@@ -72,10 +76,12 @@ extension TestSetTable {
             let longest = lengths.max() ?? 0
             return lengths.indices.filter { longest > 0 && lengths[$0] == longest }
         }
-        let claimed = Set(named.joined())
-        guard !claimed.isEmpty else { return nil }
-        let unclaimed = folders.indices.filter { !claimed.contains($0) }
-        return named.map { own in (own.isEmpty ? unclaimed : own).flatMap { folders[$0] } }
+        let foldersWithLabel = Set(named.joined())
+        guard !foldersWithLabel.isEmpty else { return nil }
+        let foldersWithoutLabel = folders.indices.filter { !foldersWithLabel.contains($0) }
+        return named.map { labelFolders in
+            (labelFolders.isEmpty ? foldersWithoutLabel : labelFolders).flatMap { folders[$0] }
+        }
     }
 }
 
@@ -83,34 +89,4 @@ extension [TestSetTable] {
     fileprivate var files: Set<String> { Set(flatMap { $0.rows.map(\.file) }) }
 
     fileprivate var shareFiles: Bool { files.count < map { Set($0.rows.map(\.file)).count }.reduce(0, +) }
-}
-
-/// The files of a folder that the user's tables of prompts name. A scan takes them whatever their names and neighbours suggest.
-struct ListedFiles {
-    /// Images, videos and folders of frames in any column.
-    private(set) var all: Set<String> = []
-    /// The main file of each row, after which its sample is named.
-    private(set) var ofSamples: Set<String> = []
-
-    init() {}
-
-    /// Ignores errors in the tables. They are reported later, when the rows are joined with the samples.
-    init(in tree: FileTree, options given: InputOptions) {
-        // The rows name their files also while it is unclear which column has the prompts.
-        var options = given
-        options.needsPrompts = false
-        guard let path = options.prompts, let files = try? PromptFiles(path, options: options).tables,
-            let tables = try? TestSetTable.all(
-                in: files, naming: tree.possibleSamples, below: tree.root, options: options)
-        else { return }
-        let index = FileIndex(tree)
-        for var table in tables where table.roles.column(of: .prompt) != nil || table.roles.promptIssue != nil
-        {
-            guard (try? table.locateFiles(in: index, keepsIDs: false, options)) != nil else { continue }
-            for row in table.rows {
-                all.formUnion([row.file] + row.files.values)
-                ofSamples.insert(row.files[.video] ?? row.files[.reference] ?? row.file)
-            }
-        }
-    }
 }

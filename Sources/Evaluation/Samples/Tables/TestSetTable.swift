@@ -4,66 +4,16 @@ import Hashing
 import Media
 import Records
 
-/// The notes, warnings and facts that are collected while the tables of a test set are read.
-struct TableRemarks: Sendable {
-    var notes: [String] = []
-    var warnings: [String] = []
-    /// Warnings that say which scores they affect.
-    var doubts: [Note] = []
-    /// Whether any table with columns was read.
-    var hasColumns = false
-    /// Whether a table with prompts was read. Files without a row are then no samples.
-    var definesSamples = false
-    /// Whether rows were matched with files by anything but their names, or two tables give one file different prompts.
-    var isUncertain = false
-    /// The files that have a row or a caption of their own.
-    var describedFiles: Set<String> = []
-    /// The names of the files in unused columns, such as masks or last frames.
-    private(set) var furtherFiles: Set<String> = []
-    /// The headers of each table, keyed by the note that describes its columns.
-    private var describedHeaders: [String: [String]] = [:]
-
-    init() {}
-
-    init(
-        _ roles: ManifestRoles, key: ColumnTable.Column? = nil, moments: MomentColumns?,
-        _ placement: MomentPlacement?
-    ) {
-        let momentHeaders = placement?.hasMoments == true ? moments?.headers : nil
-        if let summary = roles.summary(key: key, moments: momentHeaders ?? []) {
-            notes = [summary]
-            describedHeaders[summary] = roles.table.columns.map(\.header)
-        }
-        notes += placement?.notes.texts ?? []
-        warnings = roles.warnings
-        doubts = placement?.warnings ?? []
-        hasColumns = true
-        definesSamples = roles.column(of: .prompt) != nil
-        let cells = roles.columnsWithoutRole.filter(\.holdsFiles).flatMap(\.cells)
-        furtherFiles = Set(cells.compactMap { $0?.fileName })
-    }
-
-    /// Merges the remarks of another table. If tables have equal headers, only the first one's columns are described.
-    mutating func add(_ other: TableRemarks) {
-        for note in other.notes {
-            if let headers = other.describedHeaders[note] {
-                guard !describedHeaders.values.contains(headers) else { continue }
-                describedHeaders[note] = headers
-            }
-            notes.append(note)
-        }
-        warnings += other.warnings
-        doubts += other.doubts
-        hasColumns = hasColumns || other.hasColumns
-        definesSamples = definesSamples || other.definesSamples
-        isUncertain = isUncertain || other.isUncertain
-        describedFiles.formUnion(other.describedFiles)
-        furtherFiles.formUnion(other.furtherFiles)
-    }
-}
-
 /// A table whose rows name files in a separate data folder. Once its rows are matched with files, they are read like a
 /// manifest's.
+///
+/// For example, the row `fox,a fox runs` describes `data/clips/fox.mp4`, although it has no path. The table is used in three
+/// steps:
+/// 1. An initialiser finds the *key* column, whose cells name files, and keeps the rows that have a file.
+/// 2. `locateFiles` finds the files of the other columns, such as input images.
+/// 3. `selectSamples` makes a sample of each row, or `sample(_:from:)` completes one that a scan has found.
+///
+/// A *moment* is a section of a longer video, given by a row's start and end.
 struct TestSetTable {
     struct Row {
         /// The file that the row was matched with.
@@ -86,7 +36,7 @@ struct TestSetTable {
     private var placement: MomentPlacement?
 
     var file: String { roles.table.file }
-    var hasMoments: Bool { rows.contains { $0.moment?.certainty ?? .faint >= .plain } }
+    var hasMoments: Bool { rows.contains { ($0.moment?.certainty ?? .faint) >= .plain } }
 
     /// Finds the file of each row by its name. Returns nil for a list without columns, and if no column has such names.
     private init?(matching file: String, with files: FileIndex, options: InputOptions) throws {
@@ -216,13 +166,13 @@ struct TestSetTable {
     }
 
     /// Completes the sample of a row's file, which keeps that file.
-    func sample(_ row: Row, from ownSample: Sample) throws -> Sample {
-        var sample = ownSample
+    func sample(_ row: Row, from fileSample: Sample) throws -> Sample {
+        var sample = fileSample
         sample.image =
-            ownSample.video == nil
-            ? ownSample.image ?? row.files[.image] : row.files[.image] ?? ownSample.image
-        sample.video = ownSample.video ?? row.files[.video]
-        sample.reference = row.files[.reference] ?? ownSample.reference
+            fileSample.video == nil
+            ? fileSample.image ?? row.files[.image] : row.files[.image] ?? fileSample.image
+        sample.video = fileSample.video ?? row.files[.video]
+        sample.reference = row.files[.reference] ?? fileSample.reference
         if sample.video == sample.reference { sample.video = nil }
         try row.record.describe(&sample)
         sample.row.moment = row.moment
@@ -245,10 +195,10 @@ struct TestSetTable {
                 row.files[.video] ?? (isImage || row.files[.reference] == row.file ? row.files[.image] : nil)
                 ?? row.file
             let id = try row.record.text(ManifestColumns.id)?.text
-            let ownSample = Sample(
+            let fileSample = Sample(
                 id: id ?? main.fileName.withoutEnding, category: Manifest.defaultCategory,
                 image: isImage ? row.file : nil, video: isImage ? nil : row.file)
-            var sample = try sample(row, from: ownSample)
+            var sample = try sample(row, from: fileSample)
             if sample.prompt != nil { sample.promptSource = roles.promptColumn ?? sample.promptSource }
             samples.append(sample)
             paths.append(main.hasPrefix(tree.root + "/") ? tree.relative(main) : main.fileName)

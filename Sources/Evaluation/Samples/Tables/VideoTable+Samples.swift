@@ -37,10 +37,13 @@ extension [Sample] {
 }
 
 extension VideoTable {
-    /// Derives the samples from what came with their videos, and marks the cells in which these disagree.
+    /// Builds one sample from all videos that have the same sample id.
+    ///
+    /// If `a/fox.mp4` came with a prompt and `b/fox.mp4` with an image, the sample `fox` has both. If the two came with different
+    /// prompts, the prompt is recorded in their rows' `ownCells`, and each video is scored with its own.
     mutating func gatherSamples(_ counts: inout FileCounts) -> [Sample] {
         var samples: [Sample] = []
-        var doubtful: String?
+        var sampleWithDifferentImages: String?
         for indices in rows.indices.grouped(by: { rows[$0].sample.id }) {
             let videos = indices.map { rows[$0].found }
             var sample = rows[indices[0]].sample
@@ -50,19 +53,19 @@ extension VideoTable {
             for index in indices { rows[index].ownCells = cells }
 
             // Different pictures beside the videos may be their first frames. If all videos have the same, it is no guess.
-            let pictured = sample.image == nil ? videos.filter { $0.image != nil } : []
-            if Set(pictured.map(\.imageContents)).count > 1 {
-                doubtful = doubtful ?? sample.id
-            } else if let first = pictured.first {
+            let videosWithImages = sample.image == nil ? videos.filter { $0.image != nil } : []
+            if Set(videosWithImages.map(\.imageContents)).count > 1 {
+                sampleWithDifferentImages = sampleWithDifferentImages ?? sample.id
+            } else if let first = videosWithImages.first {
                 sample.image = first.image
                 sample.imageGuess =
-                    videos.count > 1 && pictured.count == videos.count ? nil : first.imageGuess
+                    videos.count > 1 && videosWithImages.count == videos.count ? nil : first.imageGuess
             }
             samples.append(sample)
         }
-        if let doubtful {
+        if let sampleWithDifferentImages {
             counts.explain(
-                "the images next to the videos of one sample differ, for example for “\(doubtful)”, so "
+                "the images next to the videos of one sample differ, for example for “\(sampleWithDifferentImages)”, so "
                     + "they are not used; set the input images in a manifest or with --images FOLDER")
         }
         let affected = rows.filter(\.hasOwnInputs).uniqued(by: \.sample.id)
@@ -165,7 +168,7 @@ extension Sample {
 }
 
 extension VideoTable {
-    /// Gives the float arrays of each model one range; see `ArrayRanges`.
+    /// Makes all float arrays of a model use the same pixel range, such as 0…1 or -1…1; see `ArrayRanges`.
     mutating func settleArrayRanges() {
         for modelRows in models {
             let ranges = ArrayRanges(of: modelRows.map { rows[$0].video })
@@ -178,7 +181,7 @@ extension VideoTable {
 }
 
 extension [Sample] {
-    /// Gives the float arrays of one column one range; see `ArrayRanges`.
+    /// Makes all float arrays in one property of the samples use the same pixel range; see `ArrayRanges`.
     mutating func settleArrayRanges(of column: WritableKeyPath<Sample, String?>) {
         let ranges = ArrayRanges(of: compactMap { $0[keyPath: column] })
         for index in indices {

@@ -4,6 +4,10 @@ import Media
 
 /// The table of finished videos: the model, sample and seed of each, and the inputs that it is scored with. It is saved as
 /// `videos.csv`, which can be read back as a manifest.
+///
+/// For example, `out/a/fox_seed3.mp4` has a row with the model `a`, the sample `fox` and the seed 3. The row's *links* are its
+/// sample, prompt, image and reference video. Each link has an *origin*, which says whether it was stated by a table, found by
+/// name, or guessed.
 package struct VideoTable: Sendable {
     package struct Row: Sendable {
         /// The variant's name in reports.

@@ -22,7 +22,7 @@ struct YAMLLimits {
     private static let expansionLimit = 16 << 20
 
     private let file: String
-    private var open: [Collection] = []
+    private var openCollections: [Collection] = []
     private var anchored: [String: Extent] = [:]
     /// The lines of texts with an anchor that no alias has used yet.
     private var unusedAnchors: [String: Int] = [:]
@@ -63,10 +63,11 @@ struct YAMLLimits {
             if let anchor { unusedAnchors[anchor] = line }
             add(Extent(size: Self.nodeBytes + event.data.scalar.length), as: anchor)
         case YAML_SEQUENCE_START_EVENT:
-            open.append(Collection(anchor: name(event.data.sequence_start.anchor)))
-        case YAML_MAPPING_START_EVENT: open.append(Collection(anchor: name(event.data.mapping_start.anchor)))
+            openCollections.append(Collection(anchor: name(event.data.sequence_start.anchor)))
+        case YAML_MAPPING_START_EVENT:
+            openCollections.append(Collection(anchor: name(event.data.mapping_start.anchor)))
         case YAML_SEQUENCE_END_EVENT, YAML_MAPPING_END_EVENT:
-            let closed = open.removeLast()
+            let closed = openCollections.removeLast()
             add(closed.extent, as: closed.anchor)
         case YAML_ALIAS_EVENT: try expand(name(event.data.alias.anchor) ?? "", at: line)
         case YAML_DOCUMENT_END_EVENT:
@@ -75,7 +76,7 @@ struct YAMLLimits {
             throw error("no alias uses the anchor &\(anchor); quote a text that begins with &", at: line)
         default: break
         }
-        guard open.count + (open.last?.extent.depth ?? 1) - 1 <= Self.depthLimit else {
+        guard openCollections.count + (openCollections.last?.extent.depth ?? 1) - 1 <= Self.depthLimit else {
             throw tooDeep(at: line)
         }
     }
@@ -97,9 +98,9 @@ struct YAMLLimits {
 
     private mutating func add(_ extent: Extent, as anchor: String?) {
         if let anchor { anchored[anchor] = extent }
-        guard let last = open.indices.last else { return }
-        open[last].extent.size += extent.size
-        open[last].extent.depth = max(open[last].extent.depth, extent.depth + 1)
+        guard let last = openCollections.indices.last else { return }
+        openCollections[last].extent.size += extent.size
+        openCollections[last].extent.depth = max(openCollections[last].extent.depth, extent.depth + 1)
     }
 
     private func tooDeep(at line: Int) -> TestSetError {

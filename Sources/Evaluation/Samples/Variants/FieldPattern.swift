@@ -5,6 +5,9 @@ import Foundation
 ///
 /// A field and `*` stand for some text within one name, and `**` may also cover slashes; `**/` stands for any number of
 /// folders, or none. `{seed}` takes only digits. A field that occurs twice has the same text in both places.
+///
+/// With the pattern above, `out/cfg7.5/seed1/fox.mp4` has the *reading* `cfg` = 7.5, `seed` = 1, `sample` = fox. The pattern is
+/// parsed into tokens, and `match` backtracks over them, because a path may have several readings.
 package struct FieldPattern: Sendable {
     static let model = "model"
     static let sample = "sample"
@@ -63,7 +66,11 @@ package struct FieldPattern: Sendable {
         self.text = text
         let names = text.split(separator: "/", omittingEmptySubsequences: false)
         let fixed = names.prefix { !$0.contains("*") && !$0.contains(Self.fieldSyntax) }
-        root = fixed.isEmpty ? "." : fixed == [""] ? "/" : fixed.joined(separator: "/")
+        if fixed.isEmpty {
+            root = "."
+        } else {
+            root = fixed == [""] ? "/" : fixed.joined(separator: "/")
+        }
 
         let below = names.dropFirst(fixed.count).filter { !$0.isEmpty }.joined(separator: "/")
         var rest = below[...]
@@ -152,7 +159,8 @@ package struct FieldPattern: Sendable {
         }
     }
 
-    /// - Throws: `TestSetError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last digits.
+    /// - Throws: `TestSetError.definition` if nothing separates two fields. `{model}{seed}` is fine: the seed takes the last
+    ///   digits.
     func requireSeparators() throws {
         let isAmbiguous = zip(tokens, tokens.dropFirst()).contains { first, second in
             !first.isSeparator && !second.isSeparator && second != .field(Self.seed)

@@ -3,6 +3,11 @@ import Foundation
 import Media
 
 /// The videos, or the folders of videos, that fit a pattern.
+///
+/// For example, `out/{model}/{sample}.mp4` matches video files, and `out/{model}` matches folders of videos. It is used in three
+/// steps, because several patterns may fit one file. The initialiser lists what fits. The caller then removes what belongs to
+/// another pattern (`removeCandidates`). Finally, `read` chooses the field values of each path, finds prompts and images, and
+/// reports the videos that do not fit.
 struct PatternMatches {
     struct Match {
         /// The path below the pattern's root.
@@ -63,7 +68,7 @@ struct PatternMatches {
     }
 
     /// The full paths of the files or folders that fit.
-    var claims: [String] {
+    var candidatePaths: [String] {
         let root = fullRoot
         return candidates.map { root + $0.path }
     }
@@ -72,7 +77,7 @@ struct PatternMatches {
     var fullRoot: String { tree.root.standardizedPath == "/" ? "/" : tree.root.standardizedPath + "/" }
 
     /// Leaves files or folders, by their full paths, to another pattern.
-    mutating func cede(_ paths: Set<String>) {
+    mutating func removeCandidates(_ paths: Set<String>) {
         let root = fullRoot
         candidates.removeAll { paths.contains(root + $0.path) }
     }
@@ -88,14 +93,18 @@ struct PatternMatches {
         let matchedFiles = Set(matched.flatMap(\.files))
         let root = fullRoot
         let counted = Set(tree.files.filter { !matchedFiles.contains($0) && isCounted(root + $0) })
-        let strays = videos.filter { !paths.contains($0.path) && !$0.files.allSatisfy(counted.contains) }
+        let unmatchedVideos = videos.filter {
+            !paths.contains($0.path) && !$0.files.allSatisfy(counted.contains)
+        }
         if namesFolders {
-            counts.seen += strays.count
+            counts.seen += unmatchedVideos.count
         } else {
             let used = try describe(matched, options)
-            counts.see(tree, using: used.union(matchedFiles).union(strays.flatMap(\.files)), except: counted)
+            counts.see(
+                tree, using: used.union(matchedFiles).union(unmatchedVideos.flatMap(\.files)), except: counted
+            )
         }
-        name(strays)
+        report(unmatchedVideos)
     }
 
     func path(of match: Match) -> String { tree.absolute(match.path) }
@@ -185,14 +194,17 @@ struct PatternMatches {
         return scan.used
     }
 
-    private mutating func name(_ strays: [FolderContents.Item]) {
-        guard !strays.isEmpty else { return }
-        for video in strays { counts.leaveOut(video.path, .unmatched) }
-        let examples = strays.prefix(3).map { tree.absolute($0.path) } + (strays.count > 3 ? ["…"] : [])
+    private mutating func report(_ unmatchedVideos: [FolderContents.Item]) {
+        guard !unmatchedVideos.isEmpty else { return }
+        for video in unmatchedVideos { counts.leaveOut(video.path, .unmatched) }
+        let examples =
+            unmatchedVideos.prefix(3).map { tree.absolute($0.path) }
+            + (unmatchedVideos.count > 3 ? ["…"] : [])
         counts.note(
             .routine(
-                "\(CountText.text(strays.count, "video does", "videos do")) not fit \(pattern.text) and "
-                    + "\(strays.count == 1 ? "is" : "are") skipped: \(examples.joined(separator: ", "))"))
+                "\(CountText.text(unmatchedVideos.count, "video does", "videos do")) not fit \(pattern.text) and "
+                    + "\(unmatchedVideos.count == 1 ? "is" : "are") skipped: \(examples.joined(separator: ", "))"
+            ))
     }
 }
 
@@ -217,17 +229,17 @@ extension FolderScan {
         let hasManifest = tree.folders.contains {
             above.contains($0.path) && Manifest.name(among: $0.files) != nil
         }
-        let (free, issues) = try hasManifest ? addManifests() : (tree.folders, [])
+        let (unlistedFolders, issues) = try hasManifest ? addManifests() : (tree.folders, [])
         let listed = Set(samples.compactMap(\.video?.standardizedPath))
 
-        var contents = FolderContents(free, of: tree, findsFrames: false)
+        var contents = FolderContents(unlistedFolders, of: tree, findsFrames: false)
         contents.keep(videos.filter { !listed.contains(tree.absolute($0.path).standardizedPath) })
         collectVideos(contents)
         for (index, sample) in samples.enumerated() {
             if let name = names[sample.video ?? ""] { samples[index].id = sample.id.resolving(name) }
         }
-        try addCaptions(free, to: Array(samples.indices))
-        try addPrompts(free)
+        try addCaptions(unlistedFolders, to: Array(samples.indices))
+        try addPrompts(unlistedFolders)
         tell(try issues.filter { try !addPrompts(in: $0) })
     }
 }

@@ -10,6 +10,14 @@ package struct VariantLabel: Sendable {
 
 /// Divides the video arguments of a command into variants: by the fields of patterns, by Hydra's overrides, or one for each
 /// folder.
+///
+/// A *variant* is a model with particular settings, and its *parts* are the folders or files that hold its videos. For example:
+/// - `A=out/a B=out/b` gives the variants `A` and `B`.
+/// - `out/cfg{cfg}/{sample}.mp4` gives `cfg 5`, `cfg 7.5` and so on.
+/// - `full_seed1 full_seed2 base` gives `full`, with a part for each seed, and `base`.
+/// - Folders that the Hydra tool wrote are named after the settings in their `.hydra/overrides.yaml`.
+///
+/// A variant that looks like ground truth, such as a folder `gt`, is left out.
 struct VariantFolders {
     /// A folder, a shell pattern or a single video, with some of a variant's videos.
     struct Part {
@@ -130,35 +138,41 @@ extension VariantFolders {
         let lengths = all.map(\.pattern.fixedLength)
         // `out/{sample}.mp4` also fits the files of `--reference 'out/{sample}_gt.mp4'`.
         for index in all.indices where Set(modelFields).isDisjoint(with: all[index].pattern.fields) {
-            if !all[index].claims.allSatisfy(references.contains) { all[index].cede(references) }
+            if !all[index].candidatePaths.allSatisfy(references.contains) {
+                all[index].removeCandidates(references)
+            }
         }
 
-        var owners: [String: Int] = [:]
+        // Give each file to the pattern with the most fixed text, and remove it from the others.
+        var ownerByFile: [String: Int] = [:]
         for index in all.indices.sorted(by: { lengths[$0] > lengths[$1] }) {
-            let claims = all[index].claims
-            let taken = claims.filter { owners[$0] != nil }
-            let tie = taken.first { owners[$0].map { lengths[$0] } == lengths[index] }
-            if let file = tie ?? (taken.count == claims.count ? taken.first : nil), let owner = owners[file] {
+            let candidatePaths = all[index].candidatePaths
+            let alreadyOwned = candidatePaths.filter { ownerByFile[$0] != nil }
+            let tie = alreadyOwned.first { ownerByFile[$0].map { lengths[$0] } == lengths[index] }
+            if let file = tie ?? (alreadyOwned.count == candidatePaths.count ? alreadyOwned.first : nil),
+                let owner = ownerByFile[file]
+            {
                 throw overlap(of: file, all[owner].pattern.text, all[index].pattern.text)
             }
-            all[index].cede(Set(taken))
-            for file in claims where owners[file] == nil { owners[file] = index }
+            all[index].removeCandidates(Set(alreadyOwned))
+            for file in candidatePaths where ownerByFile[file] == nil { ownerByFile[file] = index }
         }
 
+        // Read each pattern. A file that it does not use is not counted as skipped if another argument accounts for it.
         let others = arguments.filter { FieldPattern($0.path) == nil }.flatMap {
             (try? PathPattern.paths($0.path)) ?? []
         }
-        let named = Set(owners.keys).union(others.map(\.standardizedPath))
+        let named = Set(ownerByFile.keys).union(others.map(\.standardizedPath))
         for index in all.indices {
             let earlierRoots = all[..<index].map(\.fullRoot)
             let root = all[index].fullRoot
-            let claims = Set(all[index].claims)
+            let candidatePaths = Set(all[index].candidatePaths)
             try all[index].read(options: options) { file in
-                if references.contains(file), !claims.contains(file) { return true }
+                if references.contains(file), !candidatePaths.contains(file) { return true }
                 guard arguments.count > 1 else { return false }
                 let below = sequence(first: file) { $0.parentFolder }.prefix { $0.count >= root.count }
                 return earlierRoots.contains(where: file.hasPrefix)
-                    || below.contains { named.contains($0) && !claims.contains($0) }
+                    || below.contains { named.contains($0) && !candidatePaths.contains($0) }
             }
         }
         return all
@@ -175,12 +189,12 @@ extension VariantFolders {
     ///
     /// - Parameter videos: those of each variant.
     func requireOneModel(forEachOf videos: [[Sample]]) throws {
-        var owners: [String: String] = [:]
+        var ownerByFile: [String: String] = [:]
         for (variant, samples) in zip(variants, videos) where !ManifestText.isTable(variant.source) {
             let sources = variant.parts.filter { $0.video == nil }.map(\.path)
             if sources.contains(where: { Manifest.file(in: $0) != nil }) { continue }
             for file in samples.compactMap(\.video) {
-                guard let other = owners.updateValue(variant.source, forKey: file.standardizedPath),
+                guard let other = ownerByFile.updateValue(variant.source, forKey: file.standardizedPath),
                     other.standardizedPath != variant.source.standardizedPath
                 else { continue }
                 throw Self.overlap(of: file, other, variant.source)
@@ -241,26 +255,26 @@ extension VariantFolders {
     /// `--reference`.
     private mutating func leaveOutGroundTruth(references given: Set<String>) {
         let hasOthers = variants.count > 2
-        func isGiven(_ variant: VariantFolder) -> Bool {
+        func isReferenceArgument(_ variant: VariantFolder) -> Bool {
             !given.isEmpty
                 && variant.parts.allSatisfy {
                     given.contains($0.path.standardizedPath)
                         || given.contains($0.path.standardizedPath.parentFolder)
                 }
         }
-        func isReal(_ variant: VariantFolder) -> Bool {
+        func isGroundTruth(_ variant: VariantFolder) -> Bool {
             guard let name = variant.foundName.map(Self.letters) else { return false }
             if Self.groundTruthNames.contains(name) { return true }
             if FieldPattern(variant.source) != nil {
-                return Self.realNames.contains(name) || isGiven(variant)
+                return Self.realNames.contains(name) || isReferenceArgument(variant)
             }
             // `score A B --reference B` asks how far one model is from the other.
-            return isGiven(variant)
+            return isReferenceArgument(variant)
                 && (hasOthers || name == "target" || Self.realNames.contains(name))
         }
-        let real = variants.filter(isReal)
+        let real = variants.filter(isGroundTruth)
         guard real.count < variants.count else { return }
-        variants.removeAll(where: isReal)
+        variants.removeAll(where: isGroundTruth)
         for variant in variants where variant.foundName.map(Self.letters) == "real" {
             counts.note(
                 .routine(
@@ -276,7 +290,7 @@ extension VariantFolders {
             guard let name = variant.foundName else { continue }
             let values = Dictionary(uniqueKeysWithValues: Self.modelFields.map { ($0, name) })
             let path = FieldPattern(variant.source)?.filled(with: values) ?? variant.source
-            if !isGiven(variant) {
+            if !isReferenceArgument(variant) {
                 counts.note(
                     .routine(
                         "“\(name)” looks like ground truth and is not scored as a model; to compare with it, add "

@@ -4,6 +4,10 @@ import Foundation
 /// Describes how the paths of one sample's videos differ, as a pattern to suggest to the user. It decides nothing.
 ///
 /// For example, `cat_epoch1.mp4`, `cat_epoch2.mp4` and the same for `dog` suggest fields for the sample and the epoch.
+///
+/// The paths are cut into aligned pieces, the *columns*: here `cat_epoch`/`dog_epoch` and `1`/`2`. A *family* is the set of
+/// videos of one sample. A column that varies only between families becomes `{sample}` or `{category}`. One that varies within a
+/// family becomes a named field, and one that never varies stays fixed text.
 package struct VaryingNames {
     package private(set) var pattern = ""
     /// The fields of the parts that vary, such as `epoch` or `seed`, with their values.
@@ -32,10 +36,11 @@ package struct VaryingNames {
         let stems = paths.map { FileKind(path: $0).isMedia ? $0.withoutEnding : $0 }
         let parts = Self.columns(of: stems)
         if families.count == paths.count {
-            // Without evidence from frames, only the times keep such names from repeating.
+            // No two videos are known to share a sample, but the names have time stamps. Take the samples from the most varied
+            // column whose values repeat.
             let repeating = parts.filter { 2 * Set($0).count <= paths.count }
-            guard let richest = repeating.max(by: { Set($0).count < Set($1).count }) else { return nil }
-            families = paths.indices.grouped { richest[$0] }
+            guard let mostVaried = repeating.max(by: { Set($0).count < Set($1).count }) else { return nil }
+            families = paths.indices.grouped { mostVaried[$0] }
         }
 
         func varies(_ column: [String]) -> Bool {
@@ -44,30 +49,37 @@ package struct VaryingNames {
         let columns = Self.joining(parts) {
             !varies($0) && !["/", "{", Self.time].contains(String($0[0].prefix(1)))
         }
-        let levels = columns.map { Set($0).count }
+        let valueCounts = columns.map { Set($0).count }
         func combinations(_ positions: [Int]) -> Int {
             Set(paths.indices.map { video in positions.map { columns[$0][video] } }).count
         }
         let varying = columns.indices.filter { varies(columns[$0]) }
-        let largest = families.map(\.count).max() ?? 0
-        var named = varying.filter { levels[$0] <= largest }
-        if named.isEmpty { named = Array(varying.filter { UInt64(columns[$0][0]) != nil }.prefix(1)) }
-        let ofSamples = columns.indices.filter { !varying.contains($0) && levels[$0] > 1 }
-        guard let sample = ofSamples.first(where: { levels[$0] == families.count }) ?? ofSamples.last else {
+        let largestFamily = families.map(\.count).max() ?? 0
+        var fieldColumns = varying.filter { valueCounts[$0] <= largestFamily }
+        if fieldColumns.isEmpty {
+            fieldColumns = Array(varying.filter { UInt64(columns[$0][0]) != nil }.prefix(1))
+        }
+        let sampleColumns = columns.indices.filter { !varying.contains($0) && valueCounts[$0] > 1 }
+        guard
+            let sample = sampleColumns.first(where: { valueCounts[$0] == families.count })
+                ?? sampleColumns.last
+        else {
             return nil
         }
-        let category = ofSamples.last { $0 < sample && columns[$0 + 1][0] == "/" }
+        let category = sampleColumns.last { $0 < sample && columns[$0 + 1][0] == "/" }
+        // The pattern is useful only if it identifies each family and each video.
         let key = [category ?? sample, sample]
-        guard !named.isEmpty, combinations(key) == families.count,
-            combinations(key + named) == Set(paths).count
+        guard !fieldColumns.isEmpty, combinations(key) == families.count,
+            combinations(key + fieldColumns) == Set(paths).count
         else {
             return nil
         }
 
+        // Write the pattern, column by column.
         for (position, column) in columns.enumerated() {
             var field = position == sample ? "{sample}" : position == category ? "{category}" : "*"
-            if named.contains(position) {
-                let isShared = levels[position] <= largest
+            if fieldColumns.contains(position) {
+                let isShared = valueCounts[position] <= largestFamily
                 var name = isShared ? fieldName(for: column) : FieldPattern.seed
                 if (pattern + paths[0]).contains("{\(name)}") { name = "factor\(fields.count + 1)" }
                 if isShared, column.map(SeededName.number) != rows.map(\.namedSeed) { hasUnreadSeeds = true }
@@ -75,7 +87,7 @@ package struct VaryingNames {
                 field = "{\(name)}"
             }
             let endsName = position + 1 == columns.count || columns[position + 1][0] == "/"
-            let isFixed = levels[position] == 1 && column[0] != Self.time
+            let isFixed = valueCounts[position] == 1 && column[0] != Self.time
             pattern +=
                 isFixed ? column[0] : start(of: column) + field + (endsName ? "" : Self.end(of: column))
         }

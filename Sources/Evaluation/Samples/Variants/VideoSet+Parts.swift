@@ -3,6 +3,9 @@ import Foundation
 import Media
 
 // Collects the videos of a variant whose paths have fields.
+//
+// A *part* is a folder or a single video that fits the user's pattern, with the values of the fields. For
+// `out/seed{seed}/{category}/{sample}.mp4`, the part `out/seed1/boats/sea.mp4` becomes a video with the id `seed1/boats/sea`.
 extension VideoSet {
     /// Takes the videos of all parts. Their ids begin with the seed and the category, like paths in a folder of one model.
     mutating func add(_ parts: [VariantFolders.Part]) throws {
@@ -102,9 +105,9 @@ extension VideoSet {
             return [InputSource(path: path, found: found, indices: Array(samples.indices))]
         }
         let resolved = try samples.indices.map { try inputSource(ofVideo: $0, in: pattern) }
-        let all = resolved.grouped(by: \.path).map { alike in
-            var source = alike[0]
-            source.indices = alike.flatMap(\.indices)
+        let all = resolved.grouped(by: \.path).map { sourcesWithSamePath in
+            var source = sourcesWithSamePath[0]
+            source.indices = sourcesWithSamePath.flatMap(\.indices)
             return source
         }
         let missing = all.filter(\.found.isEmpty)
