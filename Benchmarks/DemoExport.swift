@@ -35,9 +35,14 @@ package struct DemoExport: Sendable {
         clipsPerCategory: Int, format: Format, includesFlow: Bool, includesBoxes: Bool = false,
         settings: TestSetProtocol
     ) {
-        (self.split, self.categories, self.firstNumber) = (split, categories, firstNumber)
-        (self.clipsPerCategory, self.format, self.settings) = (clipsPerCategory, format, settings)
-        (self.includesFlow, self.includesBoxes) = (includesFlow, includesBoxes)
+        self.split = split
+        self.categories = categories
+        self.firstNumber = firstNumber
+        self.clipsPerCategory = clipsPerCategory
+        self.format = format
+        self.settings = settings
+        self.includesFlow = includesFlow
+        self.includesBoxes = includesBoxes
     }
 
     package var clipCount: Int { categories.count * clipsPerCategory }
@@ -69,6 +74,7 @@ package struct DemoExport: Sendable {
                     return (index, try writeClip(index, folder: folder, replaceable: replaceable))
                 }
             }
+            // Start one clip for each worker, and another whenever one finishes.
             let first = min(max(1, workers), clipCount)
             for index in 0..<first { start(index) }
             for done in 1...max(1, clipCount) {

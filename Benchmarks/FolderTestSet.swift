@@ -4,6 +4,9 @@ import Hashing
 import Media
 
 /// The user's own images or videos, from a manifest or a folder.
+///
+/// It has two forms. For a sweep, it holds the inputs from which videos will be generated. For `score`, it wraps *finished*
+/// videos, which were generated elsewhere; it then has the id `videos`, and `importedModels` lists the videos of each model.
 package struct FolderTestSet: TestSet {
     package let definition: TestSetDefinition
     package let samples: [Sample]
@@ -31,14 +34,17 @@ package struct FolderTestSet: TestSet {
         var counts = found.counts
         for note in Self.notes(on: "categories", samples.map(\.category)) { counts.note(.routine(note)) }
         files = counts
-        (self.definition, importedModels, videos) = (definition, [], nil)
+        self.definition = definition
+        importedModels = []
+        videos = nil
     }
 
     /// - Parameter folder: the definition of `folder`, whose protocol finished videos have.
     fileprivate init(_ videos: VideoSet, _ folder: TestSetDefinition, _ decoder: MediaDecoder) {
         self.decoder = decoder
         var definition = folder
-        (definition.id, definition.title) = ("videos", "Scored videos")
+        definition.id = "videos"
+        definition.title = "Scored videos"
         if !videos.vbenchDimensions.isEmpty { definition.restrict(toVBench: videos.vbenchDimensions) }
         self.definition = definition
         var counts = videos.counts
@@ -56,10 +62,10 @@ package struct FolderTestSet: TestSet {
 
     /// Returns notes on categories or models whose names differ only in case or spacing, and were probably meant to be one.
     private static func notes(on kind: String, _ names: [String]) -> [String] {
-        let alike = names.uniqued().twins {
+        let similarNames = names.uniqued().twins {
             $0.lowercased().filter { !$0.isWhitespace && !"_-".contains($0) }
         }
-        return alike.prefix(3).map { names in
+        return similarNames.prefix(3).map { names in
             "the \(kind) \(TestSetError.list(names)) differ only in letter case or spacing, but are counted "
                 + "separately; spell them alike to make them one"
         }

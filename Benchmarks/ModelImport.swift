@@ -6,6 +6,9 @@ import Synchronization
 import Tensor
 
 /// Imports another model's videos as a model of a test set.
+///
+/// This is `i2vbench import`. For example, `other/fox-0.mp4` becomes video 0 of the sample `fox` in `<name>.json`, which a plan
+/// can then list as a model. An optional `ComparisonProtocol` converts all videos to one size, length and frame rate.
 package struct ModelImport: Sendable {
     package struct Outcome: Sendable {
         package var importedModel: ImportedModel
@@ -26,7 +29,8 @@ package struct ModelImport: Sendable {
 
     /// - Parameter comparison: brings every video to this size, length and rate; nil leaves videos as they were made.
     package init(testSet: any TestSet, comparison: ComparisonProtocol? = nil) {
-        (self.testSet, self.comparison) = (testSet, comparison)
+        self.testSet = testSet
+        self.comparison = comparison
     }
 
     /// Matches the videos, checks their first frames, converts them if a protocol requires it, and writes `<folder>/<name>.json`.
@@ -53,18 +57,18 @@ package struct ModelImport: Sendable {
         var match = try VideoMatch(
             importing: videos, as: name, of: testSet.samples, by: rule,
             patterns: testSet.patternsForVideos(of: input))
-        let starts = try InputImageCheck(match.table.rows, of: testSet, isByOrder: rule == .order)
-        let advice = try starts.require(match, saving: { try $0.writeCorrection(into: folder) }) {
+        let imageCheck = try InputImageCheck(match.table.rows, of: testSet, isByOrder: rule == .order)
+        let advice = try imageCheck.require(match, saving: { try $0.writeCorrection(into: folder) }) {
             "Import it in place of the videos: \($0)"
         }
-        match.table = starts.check.table
+        match.table = imageCheck.check.table
 
         let rows = match.matched
         let done = Atomic<Int>(0)
         let results = Parallel.map(rows.count, lanes: Compute.current.threads) {
             index -> Result<ImportedModel.Video, VideoMatch.Stray> in
             defer { progress(done.add(1, ordering: .relaxed).newValue, rows.count) }
-            return Result { try take(rows[index], below: "\(folder)/\(name)") }
+            return Result { try importVideo(rows[index], below: "\(folder)/\(name)") }
                 .mapError { VideoMatch.Stray(file: rows[index].video, reason: "\($0)") }
         }
         let unusable = results.compactMap { if case .failure(let stray) = $0 { stray } else { nil } }
@@ -75,8 +79,8 @@ package struct ModelImport: Sendable {
             name: name, testSet: testSet.id, testSetHash: try testSet.hash, comparison: comparison?.id,
             videos: results.compactMap { try? $0.get() })
         let failed = Set(unusable.map(\.file))
-        let wrongStarts = starts.findings[name, default: []].filter { !failed.contains($0.row.video) }
-        importedModel.warning = starts.wrongStarts(of: name)?.warning
+        let wrongStarts = imageCheck.findings[name, default: []].filter { !failed.contains($0.row.video) }
+        importedModel.warning = imageCheck.wrongStarts(of: name)?.warning
         try importedModel.write(to: file)
         return Outcome(
             importedModel: importedModel, file: file, match: match, unusable: unusable,
@@ -84,7 +88,7 @@ package struct ModelImport: Sendable {
             advice: advice)
     }
 
-    private func take(_ row: VideoTable.Row, below folder: String) throws -> ImportedModel.Video {
+    private func importVideo(_ row: VideoTable.Row, below folder: String) throws -> ImportedModel.Video {
         let original = row.video.standardizedPath
         let hash = try FileHash.of(original)
         guard let comparison else {
@@ -153,8 +157,10 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     package init(_ settings: TestSetProtocol, id: String? = nil, source: String = "the test set's protocol") {
         self.id =
             id ?? "\(settings.width)x\(settings.height)-\(settings.frames)f-\(settings.framesPerSecond)fps"
-        (width, height) = (settings.width, settings.height)
-        (frames, framesPerSecond) = (settings.frames, settings.framesPerSecond)
+        width = settings.width
+        height = settings.height
+        frames = settings.frames
+        framesPerSecond = settings.framesPerSecond
         self.source = source
     }
 

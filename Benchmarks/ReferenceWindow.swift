@@ -1,6 +1,10 @@
 import Media
 
 /// The region of a reference video's frames that a model was shown, after its input image was cropped, stretched or padded.
+///
+/// For example, a model that makes square videos from a 640×360 image may have seen only its central 360×360 pixels. The
+/// reference frames must be cut in the same way before they are compared with its videos. `WindowMatch` finds out which way a
+/// model used.
 package struct ReferenceWindow: Sendable, Hashable, Codable {
     /// How a model brings its input image to the shape of its videos, the most common way first.
     package enum Fit: String, Sendable, Codable, CaseIterable {

@@ -15,7 +15,9 @@ package struct TestSetProtocol: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case frames, width, height, framesPerSecond }
 
     package init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
-        (self.frames, self.width, self.height) = (frames, width, height)
+        self.frames = frames
+        self.width = width
+        self.height = height
         self.framesPerSecond = framesPerSecond
     }
 }
@@ -121,8 +123,8 @@ enum TestSetHash {
         private enum CodingKeys: String, CodingKey { case definition, samples, inputs }
     }
 
-    /// The hash of a user's files has this list in place of their default metrics. Stored experiments are found by the hash, so the
-    /// list must not follow the defaults.
+    /// The metrics that are hashed for a test set of the user's own files, in place of its actual default metrics. Stored
+    /// experiments are found by the hash, so this list must stay as it is when the defaults change.
     private static let metricsOfUserFiles = [
         "temporal_flickering", "motion_smoothness", "dynamic_degree", "background_consistency",
         "subject_consistency",
@@ -136,12 +138,15 @@ enum TestSetHash {
             copy.image = sample.image?.fileName
             copy.video = sample.video?.fileName
             copy.reference = sample.reference?.fileName
-            (copy.promptIssue, copy.model) = (nil, nil)
+            copy.promptIssue = nil
+            copy.model = nil
             return copy
         }
         // Explanatory texts and the extra image metrics change no score, so they are not hashed.
         var essential = definition
-        (essential.reading, essential.ablationNote, essential.imageMetrics) = (nil, nil, nil)
+        essential.reading = nil
+        essential.ablationNote = nil
+        essential.imageMetrics = nil
         if TestSetDefinition.idsOfUserFiles.contains(definition.id) { essential.metrics = metricsOfUserFiles }
         let content = Content(definition: essential, samples: portable, inputs: inputs)
         return SHA256.hex(of: try CanonicalJSON.text(content).utf8)

@@ -33,7 +33,11 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
         package init(
             id: String, clips: Int?, aliases: [String]? = nil, only: [String]? = nil, except: [String]? = nil
         ) {
-            (self.id, self.clips, self.aliases, self.only, self.except) = (id, clips, aliases, only, except)
+            self.id = id
+            self.clips = clips
+            self.aliases = aliases
+            self.only = only
+            self.except = except
         }
     }
 
@@ -63,10 +67,12 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
             imageGuidance: Double? = nil,
             frameStride: Int? = nil, negativePrompt: String? = nil
         ) {
-            (self.preset, self.steps, self.textGuidance) = (preset, steps, textGuidance)
-            (self.imageGuidance, self.frameStride, self.negativePrompt) = (
-                imageGuidance, frameStride, negativePrompt
-            )
+            self.preset = preset
+            self.steps = steps
+            self.textGuidance = textGuidance
+            self.imageGuidance = imageGuidance
+            self.frameStride = frameStride
+            self.negativePrompt = negativePrompt
         }
 
         enum CodingKeys: String, CodingKey {
@@ -113,11 +119,17 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
             scenes: [String]? = nil, prompts: String? = nil, split: String? = nil, release: Int? = nil,
             count: Int? = nil, seed: UInt64 = 0
         ) {
-            (self.layout, self.homepage, self.annotations, self.media) = (
-                layout, homepage, annotations, media
-            )
-            (self.objects, self.scenes, self.prompts, self.split) = (objects, scenes, prompts, split)
-            (self.release, self.count, self.seed) = (release, count, seed)
+            self.layout = layout
+            self.homepage = homepage
+            self.annotations = annotations
+            self.media = media
+            self.objects = objects
+            self.scenes = scenes
+            self.prompts = prompts
+            self.split = split
+            self.release = release
+            self.count = count
+            self.seed = seed
         }
     }
 
@@ -159,7 +171,8 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
         }
         set {
             rules.size = [newValue.width, newValue.height]
-            (rules.frames, rules.fps) = (newValue.frames, newValue.framesPerSecond)
+            rules.frames = newValue.frames
+            rules.fps = newValue.framesPerSecond
         }
     }
 
@@ -235,6 +248,7 @@ extension TestSetDefinition {
         if let reason = fault { throw TestSetError.definition(file: file, reason: reason) }
     }
 
+    /// The first thing that is wrong with the definition, as an error text; nil if it is valid.
     var fault: String? {
         guard rules.frames > 0, rules.size.allSatisfy({ $0 > 0 }), rules.fps > 0 else {
             return "`protocol`: frames, size and fps must be positive"

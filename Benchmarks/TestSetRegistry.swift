@@ -3,11 +3,14 @@ import Foundation
 import Media
 
 /// All test sets that the command line knows: the included ones and the user's own.
+///
+/// A test set is a folder `ID/` with a `suite.yaml`. `definition` reads that file, and `testSet` opens the samples: rendered demo
+/// clips, a public dataset, a bundled manifest, or the user's own files.
 public struct TestSetRegistry: Sendable {
     /// The folder of each test set, by id.
     private var folders: [String: String] = [:]
     /// The user's definitions. The bundled ones are read on demand, because most commands need only one.
-    private var checked: [String: TestSetDefinition] = [:]
+    private var loadedDefinitions: [String: TestSetDefinition] = [:]
     let decoder: MediaDecoder
     /// How the user's own folders and manifests are read.
     package var inputOptions = InputOptions()
@@ -35,7 +38,7 @@ public struct TestSetRegistry: Sendable {
             }
             for name in testSets {
                 let other = folders.updateValue("\(root)/\(name)", forKey: name)
-                if root != bundled { checked[name] = try read(name) }
+                if root != bundled { loadedDefinitions[name] = try read(name) }
                 if let other {
                     throw TestSetError.definition(
                         file: "\(root)/\(name)/suite.yaml",
@@ -58,7 +61,9 @@ public struct TestSetRegistry: Sendable {
     }
 
     /// Returns the definition with this id. Throws: `TestSetError.unknownTestSet`.
-    package func definition(_ id: String) throws -> TestSetDefinition { try checked[id] ?? read(id) }
+    package func definition(_ id: String) throws -> TestSetDefinition {
+        try loadedDefinitions[id] ?? read(id)
+    }
 
     private func read(_ id: String) throws -> TestSetDefinition {
         guard let folder = folders[id] else { throw TestSetError.unknownTestSet(id: id, known: ids) }
@@ -71,7 +76,8 @@ public struct TestSetRegistry: Sendable {
         return definition
     }
 
-    /// Makes an id stand for an earlier version of its test set, whose definition is `suite-VERSION.yaml` in the test set's folder.
+    /// Makes an id stand for an earlier version of its test set, whose definition is `suite-VERSION.yaml` in the test set's
+    /// folder.
     ///
     /// Throws: `TestSetError.unknownTestSet` with the available versions.
     package mutating func select(version: String, of id: String) throws {
@@ -84,7 +90,7 @@ public struct TestSetRegistry: Sendable {
             throw TestSetError.unknownTestSet(
                 id: "\(id)@\(version)", known: (earlier + [current.version]).map { "\(id)@\($0)" })
         }
-        checked[id] =
+        loadedDefinitions[id] =
             version == current.version
             ? current : try TestSetDefinition(file: "\(folder)/suite-\(version).yaml")
     }
@@ -103,8 +109,8 @@ public struct TestSetRegistry: Sendable {
         try testSet(id, files: files, annotations: nil)
     }
 
-    /// - Parameter annotations: the user's annotation file of a dataset, which replaces those that its definition names. For the user's
-    ///   own folder, the table that selects its samples.
+    /// - Parameter annotations: the user's annotation file of a dataset, which replaces those that its definition names. For the
+    ///   user's own folder, the table that selects its samples.
     package func testSet(_ id: String, files: String?, annotations: String?) throws -> any TestSet {
         let definition = try definition(id)
         if let annotations, ![.dataset, .user].contains(definition.source) {
@@ -112,6 +118,7 @@ public struct TestSetRegistry: Sendable {
                 file: annotations,
                 reason: "the test set “\(id)” is not a public dataset and takes no annotations")
         }
+        // Options that select or describe the user's own files would have no effect on a dataset or the demo, so reject them.
         let layout = DatasetLayoutRegistry.all.first { type(of: $0).id == definition.dataset?.layout }
         let roles = files.flatMap(PathKind.init(at:)) == .file ? [] : layout?.roles ?? []
         let unusedRoles = ColumnRole.allCases.filter {

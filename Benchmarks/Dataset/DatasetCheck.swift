@@ -6,6 +6,10 @@ import Synchronization
 import Tensor
 
 /// Checks a data set on disk for missing, extra, corrupt, short and duplicate files.
+///
+/// This is `suite check`. It compares the files with the annotations, and the annotations with the counts of the official
+/// *release*. Depending on `Depth`, it then decodes each file. Every difference is a `DatasetFinding`, such as `too short: a.avi
+/// (expected 16 frames, found 9)`.
 package struct DatasetCheck: Sendable {
     package struct Report: Sendable, Hashable, Codable {
         package var testSet: String
@@ -44,7 +48,9 @@ package struct DatasetCheck: Sendable {
     private let depth: Depth
 
     package init(definition: TestSetDefinition, testSetFolder: String, depth: Depth = .frames) {
-        (self.definition, self.testSetFolder, self.depth) = (definition, testSetFolder, depth)
+        self.definition = definition
+        self.testSetFolder = testSetFolder
+        self.depth = depth
     }
 
     private struct File: Sendable {
@@ -73,7 +79,8 @@ package struct DatasetCheck: Sendable {
         case .folder:
             let survey = try DatasetSurvey(
                 definition: definition, data: data, testSetFolder: testSetFolder, annotations: annotations)
-            (report.entries, report.samples) = (survey.entries.count, survey.samples.count)
+            report.entries = survey.entries.count
+            report.samples = survey.samples.count
             for entry in survey.entries where seen.insert(entry.file).inserted {
                 // Names that differ only in letter case are listed once, by the inventory.
                 if entry.match == .missing { report.findings.append(.init(.missing, entry.file)) }
@@ -92,7 +99,8 @@ package struct DatasetCheck: Sendable {
                     "The sample list keeps the protocol of version \(report.version); the test set has version "
                         + "\(definition.version). `i2vbench suite prepare` writes a list of that version.")
             }
-            (report.entries, report.samples) = (list.samples.count, list.samples.count)
+            report.entries = list.samples.count
+            report.samples = list.samples.count
             report.data = list.folder(of: data)
             for entry in list.samples where seen.insert(entry.file).inserted {
                 let path = "\(report.data)/\(entry.file)"
@@ -119,7 +127,7 @@ package struct DatasetCheck: Sendable {
         let kinds = DatasetFinding.Kind.allCases
         report.findings = kinds.flatMap { kind in
             let found = report.findings(kind)
-            // Counts keep the test set's order, the whole first.
+            // Wrong counts are not sorted: the total comes first, then the categories in the test set's order.
             return kind == .miscount ? found : found.sorted { ($0.path, $0.detail) < ($1.path, $1.detail) }
         }
         return report
@@ -186,7 +194,9 @@ package struct DatasetFinding: Error, Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case kind, path, detail }
 
     package init(_ kind: Kind, _ path: String, _ detail: String = "") {
-        (self.kind, self.path, self.detail) = (kind, path, detail)
+        self.kind = kind
+        self.path = path
+        self.detail = detail
     }
 
     static func tooShort(_ path: String, expected: Int, found: Int) -> DatasetFinding {
@@ -203,9 +213,9 @@ extension DatasetSurvey {
         let named = Set(entries.compactMap(\.match.path))
         let kind = entries.contains(where: \.isImage) ? FileKind.image : .video
         let twins = files.caseDuplicates
-        let doubled = Set(twins.joined())
+        let caseDuplicatePaths = Set(twins.joined())
         let extra = files.media.filter {
-            FileKind(path: $0) == kind && !named.contains($0) && !doubled.contains($0)
+            FileKind(path: $0) == kind && !named.contains($0) && !caseDuplicatePaths.contains($0)
         }
         var found = extra.map { DatasetFinding(.extra, $0) }
         found += twins.filter { FileKind(path: $0[0]) != .other }.map { files in
@@ -226,10 +236,10 @@ extension DatasetSurvey {
         }
         found += categoryMiscounts
         // Metrics of labels that would be skipped for all samples.
-        for (metric, label, names, isThere) in [
+        for (metric, label, names, hasLabels) in [
             ("object_consistency", "object", dataset.objects, entries.contains { !$0.objects.isEmpty }),
             ("scene_consistency", "scene", dataset.scenes, entries.contains { $0.scene != nil }),
-        ] where !isThere && definition.metrics.contains(where: { $0.hasPrefix(metric) }) {
+        ] where !hasLabels && definition.metrics.contains(where: { $0.hasPrefix(metric) }) {
             found.append(
                 .init(
                     .unlabelled, metric,

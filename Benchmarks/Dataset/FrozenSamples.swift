@@ -43,7 +43,10 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
     private enum CodingKeys: String, CodingKey { case format, definition, hash, data, samples }
 
     init(definition: TestSetDefinition, hash: String, data: String, samples: [Entry]) {
-        (self.definition, self.hash, self.data, self.samples) = (definition, hash, data, samples)
+        self.definition = definition
+        self.hash = hash
+        self.data = data
+        self.samples = samples
     }
 
     package init(file: String) throws {
@@ -122,7 +125,8 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
 }
 
 extension FrozenSamples {
-
+    /// Draws the samples from a dataset's folder, and decodes each file to record its hash, size and input frame.
+    ///
     /// - Parameters:
     ///   - data: the data folder.
     ///   - testSetFolder: where `suite.yaml` and the prompts lie.
@@ -182,7 +186,8 @@ extension FrozenSamples {
             let reader = try VideoReader(path: path)
             var size = (width: 0, height: 0)
             while let frame = try reader.next() { size = (frame.width, frame.height) }
-            let (frames, isImage) = (reader.frameCount, sample.image != nil)
+            let frames = reader.frameCount
+            let isImage = sample.image != nil
             let needed = isImage ? 1 : definition.protocolSettings.frames
             guard frames >= needed else {
                 return .failure(.tooShort(name, expected: needed, found: frames))

@@ -4,10 +4,14 @@ import Hashing
 import Media
 import Tensor
 
-/// Checks finished videos against the input images of a test set.
+/// Checks that generated videos start from the input images of their samples in a test set.
 ///
-/// Beyond what `TableCheck` finds, a video is reported if its first frame is much closer to another frame of the sample's source
-/// video, or if no view of the input resembles it at all.
+/// A video gets a `Finding` in three cases. It starts from the image of another sample, which suggests wrong file names. It
+/// starts from another frame of its sample's source video, such as frame 0 instead of frame 37. Or its first frame resembles its
+/// image under no crop at all.
+///
+/// `TableCheck` compares the frames with all input images, and calls an image that fits much better than the assigned one a
+/// *rival*. `explain` then decides which of the three cases applies.
 package struct InputImageCheck {
     package struct Finding: Sendable {
         package enum Start: Sendable, Hashable, Codable {
@@ -66,13 +70,15 @@ package struct InputImageCheck {
         var reordered: [VideoTable.Row]?
         for modelRows in check.table.models {
             let verdict = try compare(
-                modelRows, claims: modelRows.map { positions[rows[$0].sample.id] }, candidates, testSet)
+                modelRows, assignments: modelRows.map { positions[rows[$0].sample.id] }, candidates, testSet)
             for index in verdict.doubted {
                 check.move(index, to: verdict.owners[index].map { candidates[$0].sample })
             }
             let owners = SampleMatching.order(of: modelRows.map { rows[$0].video }).map {
                 verdict.owners[modelRows[$0]] ?? -1
             }
+            // With `--match order`, videos were paired with the samples sorted by name. If the frames show that they follow the
+            // test set's own order instead, adopt that order and check again.
             guard isByOrder, !verdict.doubted.isEmpty, modelRows.allSatisfy({ rows[$0].hasSample }),
                 owners.uniqued() == Array(candidates.indices), owners == owners.sorted()
             else { continue }
@@ -96,10 +102,12 @@ package struct InputImageCheck {
         }
     }
 
+    /// Stops the command if the videos cannot be matched with the samples reliably.
+    ///
     /// - Parameter use: says what to do with the corrected table at a path.
     /// - Parameter needsPartners: whether a metric may read the prompts, images or references of the videos.
     /// - Returns: how to correct the guesses, and to add the videos that only their frames match.
-    /// - Throws: `TestSetError` if the first frames know better than the names, or if neither fit.
+    /// - Throws: `TestSetError` if the first frames contradict a guess from the names, or if the names match no sample.
     package func require(
         _ match: VideoMatch, needsPartners: Bool = true, saving save: (VideoTable) throws -> String?,
         use: (String) -> String
@@ -112,7 +120,7 @@ package struct InputImageCheck {
     }
 
     private mutating func compare(
-        _ modelRows: [Int], claims: [Int?], _ candidates: [TableCheck.Candidate], _ testSet: any TestSet
+        _ modelRows: [Int], assignments: [Int?], _ candidates: [TableCheck.Candidate], _ testSet: any TestSet
     )
         throws -> TableCheck.Verdict
     {
@@ -121,16 +129,17 @@ package struct InputImageCheck {
         let frames = check.frames
         let hasOffset = check.reader.offset(rows[0].model) != 0
         var found: [Finding.Start?] = []
-        let verdict = try check.compare(modelRows, .sample, claims: claims, with: candidates) { starts in
+        let verdict = try check.compare(modelRows, .sample, assignments: assignments, with: candidates) {
+            starts in
             let details = rows.map(\.sample.id).joined(separator: "\n") + " \(hasOffset)"
             found = try frames.remembered(
                 "wrong starts", about: videos + candidates.prefix(1).map(\.source), given: details
             ) { [starts] in
                 Parallel.map(videos.count) { index -> Finding.Start? in
-                    guard let claim = claims[index] else { return nil }
+                    guard let assigned = assignments[index] else { return nil }
                     do {
                         return try Self.explain(
-                            starts[index], of: videos[index], testSet.samples[claim], in: testSet,
+                            starts[index], of: videos[index], testSet.samples[assigned], in: testSet,
                             hasOffset: hasOffset)
                     } catch {
                         return .unchecked(error.readableDescription)

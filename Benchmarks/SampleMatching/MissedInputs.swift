@@ -9,7 +9,7 @@ extension TableCheck.Reader {
     ///
     /// - Parameter testSet: has the input images; nil if the rows have their own.
     package func missesAllInputs(_ rows: [VideoTable.Row], of testSet: (any TestSet)?) throws -> Bool {
-        // The user says that such videos begin elsewhere.
+        // With an offset, the user has said that the model's videos do not begin at the input image.
         guard let model = rows.first?.model, offset(model) == 0 else { return false }
         let hash = try testSet?.hash
         let samples = Dictionary((testSet?.samples ?? []).map { ($0.id, $0) }) { first, _ in first }

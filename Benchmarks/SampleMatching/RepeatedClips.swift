@@ -11,12 +11,14 @@ package struct RepeatedClip {
 extension TableCheck.Reader {
     /// Finds the repeated clips, except those whose two samples are already in one group.
     package func repeatedClips(among samples: [Sample]) throws -> [RepeatedClip] {
-        let paired = Set(samples.filter(\.hasRealVideo).compactMap(\.image))
-        let single = samples.filter { $0.hasRealVideo || $0.image.map(paired.contains) == false }
-        let files = single.compactMap { $0.video ?? $0.reference ?? $0.image }
+        let imagesOfVideos = Set(samples.filter(\.hasRealVideo).compactMap(\.image))
+        let comparedSamples = samples.filter {
+            $0.hasRealVideo || $0.image.map(imagesOfVideos.contains) == false
+        }
+        let files = comparedSamples.compactMap { $0.video ?? $0.reference ?? $0.image }
 
         return try FirstFrames().twins(among: files.map { source($0) }).compactMap { family in
-            let twins = family.map { single[$0] }
+            let twins = family.map { comparedSamples[$0] }
             guard let image = twins.first(where: { !$0.hasRealVideo }),
                 let video = twins.first(where: \.hasRealVideo),
                 image.group == nil || image.group != video.group

@@ -2,6 +2,16 @@ import Files
 import Media
 
 // The checks for finished videos that are scored without a test set.
+//
+// Their samples, prompts and images were matched by file names, which is partly a guess. First frames check these guesses in
+// three steps:
+// 1. If there are input images, each video should start from its own.
+// 2. Otherwise, the videos of one sample should start alike in all models. One *series* (the videos of one model and seed) is
+//    chosen as the *leader*, and its first frames stand in for the images.
+// 3. Each video should start like its reference video.
+//
+// `assignments` holds the candidate that each row got by name, and `owners` the one that it belongs to after the check. Rows are
+// indices into `table`, and corrections go into `corrected`.
 extension TableCheck {
     /// Compares the videos with their input images, or else with each other, and then with their reference videos.
     ///
@@ -9,8 +19,8 @@ extension TableCheck {
     /// - Parameter references: the files that the rows' reference videos were chosen from.
     package mutating func compare(inputs: [Sample], references: [String] = []) throws {
         let arePaired = try compareWithImages(inputs)
-        let areLinksSound = faults.allSatisfy { !$0.isGuess && $0.expected == nil }
-        if areLinksSound, !arePaired { try compareModels() }
+        let haveNoContradictions = faults.allSatisfy { !$0.isGuess && $0.expected == nil }
+        if haveNoContradictions, !arePaired { try compareModels() }
         try compareWithReferences(references)
     }
 
@@ -34,14 +44,15 @@ extension TableCheck {
             return candidates.count - 1
         }
         for input in inputs { _ = position(of: input, isListed: true) }
-        let claims = table.rows.map { position(of: $0.sample, isListed: false) }
+        let assignments = table.rows.map { position(of: $0.sample, isListed: false) }
         guard candidates.count > 1 else { return false }
 
         evidence = "the input images"
         var owners: [Int: Int] = [:]
         var doubted: Set<Int> = []
         for rows in table.models {
-            let verdict = try compare(rows, .image, claims: rows.map { claims[$0] }, with: candidates)
+            let verdict = try compare(
+                rows, .image, assignments: rows.map { assignments[$0] }, with: candidates)
             owners.merge(verdict.owners) { first, _ in first }
             doubted.formUnion(verdict.doubted)
         }
@@ -61,11 +72,14 @@ extension TableCheck {
         guard starts.values.contains(where: { !$0.fits.isEmpty }) else { return false }
         let samples = table.rows.indices.grouped { table.rows[$0].sample.id }
         guard
-            samples.allSatisfy({ rows in claims[rows[0]] != nil && Set(rows.map { claims[$0] }).count == 1 })
+            samples.allSatisfy({ rows in
+                assignments[rows[0]] != nil && Set(rows.map { assignments[$0] }).count == 1
+            })
         else { return false }
-        for case (let index, let claim?) in claims.enumerated() where starts[index]?.fits == [claim] {
+        for case (let index, let assigned?) in assignments.enumerated()
+        where starts[index]?.fits == [assigned] {
             confirm(.sample, of: index)
-            let input = candidates[claim].sample
+            let input = candidates[assigned].sample
             if [.stated, .name].contains(input.row.origins[.prompt]),
                 input.prompt == table.rows[index].sample.prompt
             {
@@ -95,7 +109,7 @@ extension TableCheck {
 
     /// Names every sample after its image, because the videos' names have proved unreliable.
     private mutating func regroup(by owners: [Int: Int], among inputs: [Sample], doubted: Set<Int>) {
-        var taken = Set(
+        var usedIDs = Set(
             table.rows.indices.filter { owners[$0] == nil && !doubted.contains($0) }.map {
                 table.rows[$0].sample.id
             })
@@ -113,17 +127,20 @@ extension TableCheck {
                 continue
             }
             // A model whose names were right knows the sample's prompt and labels.
-            let sound = rows.filter { !doubted.contains($0) }.map { table.rows[$0].sample }.uniqued(
+            let trustedSamples = rows.filter { !doubted.contains($0) }.map { table.rows[$0].sample }.uniqued(
                 by: \.prompt)
             for index in rows where doubted.contains(index) {
-                move(index, to: sound.count == 1 && sound[0].prompt != nil ? sound[0] : inputs[owner])
+                move(
+                    index,
+                    to: trustedSamples.count == 1 && trustedSamples[0].prompt != nil
+                        ? trustedSamples[0] : inputs[owner])
             }
             let hasSeveralPrompts = rows.grouped { table.rows[$0].model }.contains { modelRows in
                 Set(modelRows.map { corrected.rows[$0].sample.prompt }).count > 1
             }
             for indices in rows.grouped(by: { hasSeveralPrompts ? corrected.rows[$0].sample.prompt : nil }) {
                 var id = ids[owner]
-                while !taken.insert(id).inserted { id += "'" }
+                while !usedIDs.insert(id).inserted { id += "'" }
                 for index in indices { corrected.rows[index].sample.id = id }
             }
         }
@@ -136,11 +153,11 @@ extension TableCheck {
     /// Compares the models with each other. The first frames of one model and seed, the leader, stand in for the input images.
     /// Videos that it does not explain get another round with a new leader.
     private mutating func compareModels() throws {
-        var open = table.series
-        for _ in 0..<Self.mostLeaders where open.count > 1 {
-            let samples = open.map { rows in rows.uniqued { corrected.rows[$0].sample.id } }
+        var uncheckedSeries = table.series
+        for _ in 0..<Self.mostLeaders where uncheckedSeries.count > 1 {
+            let samples = uncheckedSeries.map { rows in rows.uniqued { corrected.rows[$0].sample.id } }
             let leader = try leader(among: samples)
-            let leading = open.remove(at: leader)
+            let leading = uncheckedSeries.remove(at: leader)
             let candidates = zip(samples[leader], videos(samples[leader])).map {
                 Candidate(sample: corrected.rows[$0].sample, source: $1)
             }
@@ -153,11 +170,11 @@ extension TableCheck {
             }
 
             var unexplained: [[Int]] = []
-            for rows in open {
-                let claims = rows.map { positions[corrected.rows[$0].sample.id] }
-                let verdict = try compare(rows, .sample, claims: claims, with: candidates) {
+            for rows in uncheckedSeries {
+                let assignments = rows.map { positions[corrected.rows[$0].sample.id] }
+                let verdict = try compare(rows, .sample, assignments: assignments, with: candidates) {
                     [frames, sources = videos(rows)] starts in
-                    try frames.withdrawRivalsOfOneImage(&starts, of: sources, claims: claims)
+                    try frames.withdrawRivalsOfOneImage(&starts, of: sources, assignments: assignments)
                 }
                 for index in verdict.doubted {
                     move(index, to: verdict.owners[index].map { candidates[$0].sample })
@@ -166,13 +183,13 @@ extension TableCheck {
                     verdict.isRecognised ? rows.filter { verdict.owners[$0] == nil } : rows)
             }
             let confirmed = Set(
-                open.joined().filter { table.rows[$0].origin(.sample) == .frames }.map {
+                uncheckedSeries.joined().filter { table.rows[$0].origin(.sample) == .frames }.map {
                     table.rows[$0].sample.id
                 })
             for index in leading where confirmed.contains(table.rows[index].sample.id) {
                 confirm(.sample, of: index)
             }
-            open = unexplained.filter { !$0.isEmpty }
+            uncheckedSeries = unexplained.filter { !$0.isEmpty }
         }
     }
 
@@ -195,19 +212,20 @@ extension TableCheck {
             uniqueKeysWithValues: zip(first.map { corrected.rows[$0].sample.id }, 0...))
         var deviations: [Int: Set<[Int?]>] = [best[0]: []]
         for other in best.dropFirst() {
-            let claims = series[other].map { positions[corrected.rows[$0].sample.id] }
+            let assignments = series[other].map { positions[corrected.rows[$0].sample.id] }
             let found = try frames.starts(
-                of: videos(series[other]), claims: claims, among: images, margin: FirstFrames.margin)
+                of: videos(series[other]), assignments: assignments, among: images, margin: FirstFrames.margin
+            )
             guard found.contains(where: { !$0.fits.isEmpty }) else { continue }
             deviations[other] = Set(
-                zip(claims, found).filter { $1.rivalDistance != nil }.map { [$0, $1.fits.first] })
+                zip(assignments, found).filter { $1.rivalDistance != nil }.map { [$0, $1.fits.first] })
         }
-        let parties = deviations.keys.sorted().grouped { deviations[$0] }
-        return parties.max { $0.count < $1.count }?[0] ?? best[0]
+        let agreeingSeries = deviations.keys.sorted().grouped { deviations[$0] }
+        return agreeingSeries.max { $0.count < $1.count }?[0] ?? best[0]
     }
 
-    /// How well a model can stand for the others: its prompts are its own, it shows the most images, has names instead of a
-    /// counter, and repeats no job.
+    /// Ranks a series as a possible leader; higher is better. In order of importance: the prompt list fits it, it shows the most
+    /// different images, its samples are not guessed from a counter, and it has no video twice.
     ///
     /// - Parameters:
     ///   - twins: the samples whose first frames are equal in this model.
@@ -239,8 +257,8 @@ extension TableCheck {
             let candidates = paths.map {
                 Candidate(sample: Sample(id: $0, category: ""), source: reader.source($0, frame: offset))
             }
-            let claims = rows.map { table.rows[$0].sample.reference.flatMap { positions[$0] } }
-            let verdict = try compare(rows, .reference, claims: claims, with: candidates)
+            let assignments = rows.map { table.rows[$0].sample.reference.flatMap { positions[$0] } }
+            let verdict = try compare(rows, .reference, assignments: assignments, with: candidates)
             let doubted = Set(verdict.doubted)
             for index in rows where verdict.isRecognised {
                 let origin = doubted.contains(index) ? .frames : table.rows[index].origin(.reference)
@@ -250,8 +268,10 @@ extension TableCheck {
         }
     }
 
-    /// A model that the list of prompts does not fit, and whose counter simply ends early. Any of its jobs may have failed, and
-    /// its frames do not show which.
+    /// Returns a model with too few videos of which it is unknown which are missing, or nil.
+    ///
+    /// For example, a model has the videos 0 to 8 for ten prompts. The last job may have failed, or any earlier one, after which
+    /// all numbers have shifted. Its first frames have not shown which.
     package var modelWithUnknownGap: String? {
         let all = table.rows.map(\.sample.id).uniqued().sorted(by: NaturalOrder.precedes)
         return table.models.map { $0.map { table.rows[$0] } }.first { rows in
@@ -278,7 +298,8 @@ extension TableCheck {
         }
     }
 
-    /// Whether prompts were given by position to guessed samples, although there are just as many different first frames.
+    /// Whether the prompt list fits two readings of the names. Its lines were given by position to the samples that the names
+    /// suggest. But the first frames group the videos differently, into just as many groups.
     package var fitsPromptsBothWays: Bool {
         guard refutesSeeds, let rows = table.models.first else { return false }
         let prompts = rows.filter { table.rows[$0].origin(.prompt) == .guessed }.map {
@@ -302,19 +323,25 @@ extension TableCheck {
             if !areSeedsGuessed { rows = rows.uniqued { table.rows[$0].sample.id } }
             guard rows.count > 2 else { continue }
             let families = try frames.twins(among: videos(rows)).map { $0.map { rows[$0] } }
-            let joining = families.filter { Set($0.map(group)).count > 1 }
+            let familiesAcrossGroups = families.filter { Set($0.map(group)).count > 1 }
             // One frame for most samples is a title, or one image with many prompts.
-            guard !joining.isEmpty, families.allSatisfy({ 2 * $0.count <= rows.count }) else { continue }
+            guard !familiesAcrossGroups.isEmpty, families.allSatisfy({ 2 * $0.count <= rows.count }) else {
+                continue
+            }
             areRelated = true
             for family in families {
                 for index in family { twins[index] = family[0] }
             }
 
             // If the groups that names suggest run across the frames, the frames replace them. Otherwise they join them.
-            let areCrossed = rows.grouped(by: group).allSatisfy { Set($0.compactMap { twins[$0] }).count > 1 }
-            let keys = table.rows.indices.map { areCrossed ? table.rows[$0].sample.id : group($0) }
+            let framesContradictGroups = rows.grouped(by: group).allSatisfy {
+                Set($0.compactMap { twins[$0] }).count > 1
+            }
+            let keys = table.rows.indices.map {
+                framesContradictGroups ? table.rows[$0].sample.id : group($0)
+            }
             var labels: [String: String] = [:]
-            for family in joining {
+            for family in familiesAcrossGroups {
                 let known = family.compactMap { labels[keys[$0]] }.first
                 for index in family {
                     labels[keys[index]] = known ?? PresumedGroup.frameLabel(table.rows[family[0]].sample.id)

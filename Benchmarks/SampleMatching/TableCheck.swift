@@ -2,6 +2,14 @@ import Files
 import Media
 
 /// Checks a table of videos against their first frames, and corrects the guesses that they contradict.
+///
+/// Each row has *links* from its video to a sample, a prompt, an image and a reference video. A link that follows only from a
+/// number or a position is a *guess*. Suppose that a generator numbers its finished videos, and that job 3 failed, so that
+/// `3.mp4` was made from `4.png`. The names pair it with `3.png`, but its first frame shows `4.png`. That is recorded as a
+/// `Fault`, and the row in `corrected` is moved to the right sample.
+///
+/// `compare` checks one model. A guess that the frame agrees with is confirmed. If one guess is wrong, all guesses of that model
+/// are doubted, and the frames decide them. `advice` then offers the corrected table to the user.
 package struct TableCheck {
     package typealias Link = VideoRow.Link
 
@@ -55,6 +63,7 @@ package struct TableCheck {
 
     /// The given table, with the guesses that were confirmed.
     package internal(set) var table: VideoTable
+    /// The same rows, with the wrong guesses replaced by what the frames show.
     var corrected: VideoTable
     package private(set) var faults: [Fault] = []
     package var hasWrongGuesses: Bool { faults.contains(where: \.isGuess) }
@@ -65,7 +74,7 @@ package struct TableCheck {
     /// The first comparison that recognised each row's video, or else the first at all.
     var starts: [Int: FirstFrames.Start] = [:]
     /// The videos that start from their own input image or reference video.
-    private var anchored: Set<String> = []
+    private var videosMatchingOwnInput: Set<String> = []
     /// The first row of the same model that has the same first frame, for each row.
     var twins: [Int: Int] = [:]
     /// Whether the videos that were guessed to be seeds of one sample start like those of all other samples.
@@ -101,7 +110,7 @@ package struct TableCheck {
     struct Verdict {
         /// The index of the candidate that each row belongs to.
         var owners: [Int: Int] = [:]
-        /// The rows whose guesses are void. Those without an owner are undecided.
+        /// The rows whose match by name is not trusted. If the frames give such a row no candidate, it is undecided.
         var doubted: [Int] = []
         var isRecognised = false
     }
@@ -109,16 +118,16 @@ package struct TableCheck {
     /// Compares first frames with candidates, and records the confirmed guesses and the faults.
     ///
     /// - Parameter rows: the rows of one model.
-    /// - Parameter claims: the candidate that each row was matched with by name.
+    /// - Parameter assignments: the candidate that each row was matched with by name.
     /// - Parameter review: may withdraw contradictions.
     mutating func compare(
-        _ rows: [Int], _ link: Link, claims: [Int?], with candidates: [Candidate],
+        _ rows: [Int], _ link: Link, assignments: [Int?], with candidates: [Candidate],
         review: (inout [FirstFrames.Start]) throws -> Void = { _ in }
     ) throws -> Verdict {
         let margin =
             reader.offset(table.rows[rows[0]].model) != 0 ? FirstFrames.unrelatedImage : FirstFrames.margin
         var found = try frames.starts(
-            of: videos(rows), claims: claims, among: candidates.map(\.source), margin: margin)
+            of: videos(rows), assignments: assignments, among: candidates.map(\.source), margin: margin)
         try review(&found)
         let inputNames = candidates.map {
             hasTestSet ? $0.sample.id.fileName : $0.source.path.fileName.withoutEnding
@@ -128,19 +137,20 @@ package struct TableCheck {
         {
             namedLikeInputs.insert(table.rows[rows[0]].model)
         }
-        // If another model's seeds still count as samples, most videos fit several, and a table would be mostly undecided.
+        // If most videos fit several candidates, these are probably the seeds of another model that were taken for samples.
+        // The frames then cannot replace the names, because most rows would stay undecided.
         let areSeedsUnread =
             link == .sample && !hasTestSet && 2 * found.count { $0.fits.count > 1 } > found.count
-        let isUnmatched = !areSeedsUnread && claims.allSatisfy { $0 == nil }
+        let noNameMatched = !areSeedsUnread && assignments.allSatisfy { $0 == nil }
         func isGuess(_ index: Int) -> Bool { [nil, .guessed].contains(table.rows[index].origin(link)) }
 
         var verdict = Verdict(isRecognised: found.contains { !$0.fits.isEmpty })
         var owners: [Int?] = []
-        var isFaulty = false
+        var hasWrongGuess = false
         var strays: Set<Int> = []
-        let served = Dictionary(grouping: claims.compactMap(\.self), by: \.self).mapValues(\.count)
-        let mostVideos = served.values.max() ?? 0
-        for (index, (start, claim)) in zip(rows, zip(found, claims)) {
+        let videoCounts = Dictionary(grouping: assignments.compactMap(\.self), by: \.self).mapValues(\.count)
+        let mostVideos = videoCounts.values.max() ?? 0
+        for (index, (start, assigned)) in zip(rows, zip(found, assignments)) {
             let row = table.rows[index]
             // One image may have several prompts.
             let knowsPrompt = start.fits.count > 1 && ![nil, .guessed].contains(row.origin(.prompt))
@@ -148,34 +158,38 @@ package struct TableCheck {
             owners.append(fits.count == 1 ? fits[0] : nil)
             if starts[index] == nil || starts[index]?.fits == [] && !fits.isEmpty { starts[index] = start }
 
-            let isOpen = row.origin(link) != .stated && !row.sample.id.hasPrefix(Self.undecided)
-            let isFound = claim == nil && fits.count == 1 && isOpen
+            let isReassignable = row.origin(link) != .stated && !row.sample.id.hasPrefix(Self.undecided)
+            let isMatchedByFrameAlone = assigned == nil && fits.count == 1 && isReassignable
             let fillsGap =
-                isFound && (hasTestSet || link == .image) && served[fits[0], default: 0] < mostVideos
-            guard start.rivalDistance != nil || isFound && isUnmatched || fillsGap else { continue }
-            // The other names fit, so such a video may be left out on purpose, unless it has taken another's prompt.
+                isMatchedByFrameAlone && (hasTestSet || link == .image)
+                && videoCounts[fits[0], default: 0] < mostVideos
+            guard start.rivalDistance != nil || isMatchedByFrameAlone && noNameMatched || fillsGap else {
+                continue
+            }
+            // A stray has no match by name, but its frame shows a sample that lacks a video. It casts no doubt on the other
+            // names, unless it was given the prompt of a different sample by a guess.
             let isStray =
                 fillsGap
                 && (row.origin(.prompt) != .guessed
                     || [nil, row.sample.prompt].contains(candidates[fits[0]].sample.prompt))
             if isStray {
                 strays.insert(index)
-            } else if isFound || isGuess(index) {
-                isFaulty = true
+            } else if isMatchedByFrameAlone || isGuess(index) {
+                hasWrongGuess = true
             }
             faults.append(
                 Fault(
                     row: row, link: link, isGuess: isGuess(index) && !isStray,
                     found: candidates[start.fits[0]].source.path,
-                    expected: claim.map { candidates[$0].source.path }))
+                    expected: assigned.map { candidates[$0].source.path }))
         }
-        for (index, (owner, claim)) in zip(rows, zip(owners, claims)) {
-            let isDoubted = strays.contains(index) || isFaulty && (isUnmatched || isGuess(index))
-            verdict.owners[index] = isDoubted ? owner : claim
+        for (index, (owner, assigned)) in zip(rows, zip(owners, assignments)) {
+            let isDoubted = strays.contains(index) || hasWrongGuess && (noNameMatched || isGuess(index))
+            verdict.owners[index] = isDoubted ? owner : assigned
             if isDoubted { verdict.doubted.append(index) }
-            guard !isDoubted, owner != nil, owner == claim else { continue }
+            guard !isDoubted, owner != nil, owner == assigned else { continue }
             confirm(link, of: index)
-            if link != .sample { anchored.insert(table.rows[index].video) }
+            if link != .sample { videosMatchingOwnInput.insert(table.rows[index].video) }
         }
         return verdict
     }
@@ -204,19 +218,23 @@ package struct TableCheck {
         corrected.rows[index].sample = sample
     }
 
-    /// The table according to the first frames. Videos that now share a sample are its seeds, if possible those of the other samples.
+    /// The table according to the first frames. A moved video gets a seed that its new sample lacks: if most samples have the
+    /// seeds 0 and 1, and this one only 0, it gets 1. Failing that, videos with equal seeds are renumbered from 0.
     package var correction: VideoTable {
         var rows = corrected.rows.filter(\.hasSample)
         let misplaced = Set(correctable.map(\.row.video))
         for model in VideoTable(rows).models {
             let samples = model.grouped { rows[$0].sample.id }
             let seeds = samples.map { videos in Set(videos.map { rows[$0].seed }) }
-            let usual = seeds.grouped(by: \.self).max { $0.count < $1.count }?[0] ?? []
+            let usualSeeds = seeds.grouped(by: \.self).max { $0.count < $1.count }?[0] ?? []
             for (videos, sampleSeeds) in zip(samples, seeds) {
                 let moved = videos.filter { misplaced.contains(rows[$0].video) }
-                let free = usual.subtracting(videos.filter { !moved.contains($0) }.map { rows[$0].seed })
-                if sampleSeeds != usual, videos.count == usual.count, free.count == moved.count {
-                    for (index, seed) in zip(moved, free.sorted()) { rows[index].seed = seed }
+                let unusedSeeds = usualSeeds.subtracting(
+                    videos.filter { !moved.contains($0) }.map { rows[$0].seed })
+                if sampleSeeds != usualSeeds, videos.count == usualSeeds.count,
+                    unusedSeeds.count == moved.count
+                {
+                    for (index, seed) in zip(moved, unusedSeeds.sorted()) { rows[index].seed = seed }
                 } else if sampleSeeds.count < videos.count {
                     for (seed, index) in videos.enumerated() { rows[index].seed = seed }
                 }
@@ -259,11 +277,11 @@ package struct TableCheck {
             return text + "Without --dry-run, a corrected table of the videos is written"
         }
 
-        let open = correction.rows.count { $0.sample.id.hasPrefix(Self.undecided) }
+        let undecidedCount = correction.rows.count { $0.sample.id.hasPrefix(Self.undecided) }
         var parts = ["A corrected table was written"]
-        if open > 0 {
+        if undecidedCount > 0 {
             parts.append(
-                "fill in the \(CountText.text(open, "row")) whose sample is “\(Self.undecided)…”, which would stay unpaired"
+                "fill in the \(CountText.text(undecidedCount, "row")) whose sample is “\(Self.undecided)…”, which would stay unpaired"
             )
         }
         let hasLostPrompts = zip(table.rows, corrected.rows).contains {
@@ -277,9 +295,9 @@ package struct TableCheck {
         }
         let series = correction.series
         if series.count > table.series.count,
-            let few = series.first(where: { 2 * $0.count < series[0].count })
+            let sparseSeries = series.first(where: { 2 * $0.count < series[0].count })
         {
-            let row = correction.rows[few[0]]
+            let row = correction.rows[sparseSeries[0]]
             let repeats = correction.rows.filter { $0.model == row.model && $0.sample.id == row.sample.id }
             parts.append(
                 "a repeated job, such as \(repeats.suffix(2).map(\.video).joined(separator: " and ")), gives a sample a seed that the "
@@ -293,9 +311,9 @@ package struct TableCheck {
     /// - Parameter includesGuesses: false if no result depends on the guessed links.
     package func wrongStarts(of model: String, includesGuesses: Bool) -> WrongStarts? {
         let contradicted = faults.filter { $0.expected != nil && (includesGuesses || !$0.isGuess) }
-        // Where such a video differs from that of another model, the other one is misnamed.
+        // A video that starts from its own input is not at fault for differing from another model's; the other is misnamed.
         let ownFaults = contradicted.filter {
-            $0.row.model == model && !($0.link == .sample && anchored.contains($0.row.video))
+            $0.row.model == model && !($0.link == .sample && videosMatchingOwnInput.contains($0.row.video))
         }.uniqued(by: \.row.video)
         guard let first = ownFaults.first else { return nil }
         let warning =

@@ -1,6 +1,14 @@
 import Files
 
 /// A few lines that tell the user how the videos were divided into models, samples and seeds. A dry run prints the same ones.
+///
+/// For example:
+/// `understood: 40 videos = 2 models × 10 samples × 2 seeds`
+/// `first frames: 40 of 40 agree with the input images`
+/// `example: 7_0.mp4 → sample fox, fox.png, “a fox runs”`
+///
+/// A *guess* is a sample, prompt or image that a video got only by a number or a position. `check` has compared these guesses
+/// with the videos' first frames.
 package struct TableSummary {
     /// The lines. There are none if equal names or a manifest have left nothing in doubt.
     package private(set) var lines: [String] = []
@@ -18,9 +26,10 @@ package struct TableSummary {
         let guessed = rows.indices.filter { index in
             VideoRow.Link.allCases.contains { rows[index].origin($0) == .guessed }
         }
-        let hasStranger = guessed.contains { distance($0) > FirstFrames.unrelatedImage }
-        let mayHaveGap = !guessed.isEmpty && Set(samplesOfModels).count > 1
-        guard !rows.isEmpty, !matches.isEmpty || names != nil || hasGrouped || hasStranger || mayHaveGap
+        let hasUnrelatedFirstFrame = guessed.contains { distance($0) > FirstFrames.unrelatedImage }
+        let mayLackVideos = !guessed.isEmpty && Set(sampleCountsOfModels).count > 1
+        guard !rows.isEmpty,
+            !matches.isEmpty || names != nil || hasGrouped || hasUnrelatedFirstFrame || mayLackVideos
         else { return }
 
         lines = [counts] + matches.filter { names == nil || $0 != seedNote }
@@ -30,7 +39,7 @@ package struct TableSummary {
 
     private func distance(_ row: Int) -> Float { check.starts[row]?.distance ?? 0 }
 
-    private var samplesOfModels: [Int] {
+    private var sampleCountsOfModels: [Int] {
         check.table.models.map { modelRows in Set(modelRows.map { rows[$0].sample.id }).count }
     }
 
@@ -53,21 +62,21 @@ package struct TableSummary {
         let agreeing = compared.count { $0.fits.count == 1 && $0.rivalDistance == nil }
         guard let evidence = check.evidence, compared.contains(where: { !$0.fits.isEmpty }) else {
             guard areGuessed else { return nil }
-            let strangers = compared.count { $0.distance ?? 0 > FirstFrames.unrelatedImage }
+            let unrelatedCount = compared.count { $0.distance ?? 0 > FirstFrames.unrelatedImage }
             let reason =
-                strangers > 0
-                ? "\(strangers) of \(compared.count) do not resemble \(check.evidence ?? ""), so " : ""
+                unrelatedCount > 0
+                ? "\(unrelatedCount) of \(compared.count) do not resemble \(check.evidence ?? ""), so " : ""
             return "first frames: \(reason)they cannot check these guesses; see \(VideoTable.fileName)"
         }
-        let unlike = compared.count { $0.fits.isEmpty || $0.rivalDistance != nil }
-        let unclear = compared.count - agreeing - unlike
+        let differingCount = compared.count { $0.fits.isEmpty || $0.rivalDistance != nil }
+        let unclear = compared.count - agreeing - differingCount
         var parts = ["first frames: \(agreeing) of \(compared.count) agree with \(evidence)"]
         if unclear > 0 { parts.append("\(CountText.text(unclear, "fits", "fit")) several samples") }
-        if unlike > 0 {
+        if differingCount > 0 {
             // Where many differ, a model redraws its input.
-            let isException = 4 * unlike <= agreeing
+            let isException = 4 * differingCount <= agreeing
             parts.append(
-                CountText.text(unlike, "differs", "differ")
+                CountText.text(differingCount, "differs", "differ")
                     + (isException ? "; check the example, which may show another sample" : ""))
         }
         return parts.joined(separator: ", ")
@@ -91,7 +100,8 @@ package struct TableSummary {
             + "the later videos have the wrong prompts, so correct \(VideoTable.fileName) and score that"
     }
 
-    /// The most doubtful row, or a middle one: the first is right under almost any wrong order.
+    /// Returns a line that shows how one video was matched. It takes the video that is furthest from its input image. If all are
+    /// close, it takes one from the middle, because the first is right under almost any wrong order.
     private func example(among guessed: [Int]) -> String? {
         let all = (guessed.isEmpty ? Array(rows.indices) : guessed).filter { rows[$0].hasSample }
         let last = all.filter { rows[$0].model == rows[all[all.count - 1]].model }
@@ -109,6 +119,9 @@ package struct TableSummary {
         return "example: \(name) → \(parts.compactMap(\.self).joined(separator: ", "))"
     }
 
+    /// Returns advice on a pattern if the videos of one input differ in a part of their names, as `cat_epoch1` and `cat_epoch2`
+    /// do. Without the pattern, that part is guessed to be a seed or is ignored.
+    ///
     /// - Parameter seedNote: says which numbers were taken for seeds.
     /// - Parameter hasGuessed: whether the seeds of a sample may be a guess.
     private func varyingNames(seedNote: String?, hasGuessed: Bool) -> String? {

@@ -7,6 +7,9 @@ import Foundation
 /// The object and scene words of the two 100-video subsets stand in columns of the table or in files of their own
 /// (`dataset.objects`, `dataset.scenes`). The paper does not print them.
 ///
+/// For example, the row `dog1.mp4,Pet,a dog runs` and the file `Pet/dog1.mp4` give the entry `Pet/dog1`. `captionedEntries` tries
+/// the three sources of captions in the order above.
+///
 /// Source: ConsistI2V, arXiv 2402.04324, section 4 and appendix C.
 struct I2VBenchLayout: DatasetLayout {
     static let id = "i2v-bench"
@@ -51,8 +54,8 @@ struct I2VBenchLayout: DatasetLayout {
             return entries
         }
 
-        // If this finds no captions either, the error says what is wrong with a list of prompts, which table was tried, or how to
-        // name one.
+        // Last, read the folder like a custom test set. If that fails and there is a list of prompts, its error is thrown.
+        // Otherwise the error of the tables is, which says which table was tried or how to name one.
         let hasList = data.files.contains {
             ["prompts.txt", "captions.txt"].contains($0.fileName.lowercased())
         }
@@ -137,23 +140,25 @@ struct I2VBenchLayout: DatasetLayout {
             + "(to use one, add --column ROLE=HEADER)"
     }
 
-    private func entry(_ row: ManifestRecord, of usual: String?, media: String, _ data: DatasetFiles) throws
+    private func entry(
+        _ row: ManifestRecord, of defaultCategory: String?, media: String, _ data: DatasetFiles
+    ) throws
         -> DatasetEntry
     {
         let name = try row.require(Columns.file).text
         let written = try row.text(Columns.category)
         let stated =
             try written.map { try data.category($0.text, file: row.file, line: $0.line) }
-            ?? data.knownCategory(in: name.parentFolder) ?? usual
+            ?? data.knownCategory(in: name.parentFolder) ?? defaultCategory
 
         // The video is looked for in its category's folder, then in the media folder, with the usual extensions if it has none.
         // A name that includes a folder is looked for in the media folder first.
         let files =
             FileKind(path: name) == .video
             ? [name] : DatasetFiles.videoEndings.map { "\(name).\($0)" }
-        let inside = media == "." ? "" : "\(media)/"
-        let folders = [stated, written?.text].compactMap(\.self).map { "\(inside)\($0)/" }
-        let candidates = (name.contains("/") ? [inside] + folders : folders + [inside]) + [""]
+        let mediaPrefix = media == "." ? "" : "\(media)/"
+        let folders = [stated, written?.text].compactMap(\.self).map { "\(mediaPrefix)\($0)/" }
+        let candidates = (name.contains("/") ? [mediaPrefix] + folders : folders + [mediaPrefix]) + [""]
         let paths = files.flatMap { file in candidates.map { $0 + file } }
 
         var match = data.match(anyOf: paths)

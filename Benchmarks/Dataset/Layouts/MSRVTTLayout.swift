@@ -64,10 +64,10 @@ struct MSRVTTLayout: DatasetLayout {
         }
         try entries.requireUnique(file: file)
         let known = Set(annotations.videos.map(\.id))
-        if let stranger = annotations.captions.keys.filter({ !known.contains($0) }).min() {
+        if let unknownVideo = annotations.captions.keys.filter({ !known.contains($0) }).min() {
             throw TestSetError.unknownName(
-                file: file, line: 1, kind: "video in `sentences`", name: stranger,
-                nearest: NearestNames.nearest(to: stranger, in: known.sorted()))
+                file: file, line: 1, kind: "video in `sentences`", name: unknownVideo,
+                nearest: NearestNames.nearest(to: unknownVideo, in: known.sorted()))
         }
         guard !entries.isEmpty else {
             let split = data.dataset.split ?? "any"
