@@ -28,8 +28,8 @@ package enum NearestNames {
         let folder = String(path.dropLast(name.count))
         let others =
             (try? FileManager.default.contentsOfDirectory(atPath: folder.isEmpty ? "." : folder)) ?? []
-        let alike = others.filter { $0 != name && abs($0.count - name.count) <= 2 }
-        return nearest(to: name, in: alike).first.map { folder + $0 }
+        let ofSimilarLength = others.filter { $0 != name && abs($0.count - name.count) <= 2 }
+        return nearest(to: name, in: ofSimilarLength).first.map { folder + $0 }
     }
 
     /// Returns a hint such as `; did you mean runs/sweep?`, or an empty string.

@@ -6,7 +6,8 @@ import Media
 /// Removes duplicate videos: one that a manifest lists twice, or that was saved as several files, such as `x.mp4` and
 /// `x-audio.mp4`.
 ///
-/// Names are a hint, the frames decide. A number at the end of a name (`x-1.mp4`) tells seeds apart, not copies.
+/// Two files of a folder are compared only if one name begins with the other, and one is removed only if their frames are equal.
+/// A name that just adds a number, such as `x-1.mp4`, is taken for another seed and is not compared.
 enum DuplicateVideos {
     /// Keeps the file with the shortest name and says which others hold the same frames.
     static func remove(from samples: inout [Sample], _ counts: inout FileCounts) {

@@ -39,6 +39,6 @@ struct FramePairs {
         self.pairs = pairs
     }
 
-    /// Whether the folders name the videos, because the files in them do not.
+    /// Whether only the folders can tell the pairs apart, as with `cat/0.png` and `dog/0.png`. Top-level files are ignored.
     var haveOwnFolders: Bool { pairs.allSatisfy { $0.first.isOnlyNumbered || !$0.first.path.contains("/") } }
 }

@@ -2,7 +2,8 @@ import Files
 
 /// The samples that `--prompts` and `--images` describe, whatever the videos are called.
 ///
-/// The list's rows are joined with the images before any video is looked at. So a video that matches either gets both.
+/// The rows of the prompt list are joined with the images before any video is looked at. For example, the row `fox,a fox runs`
+/// and the image `fox.png` become one sample. A video that later matches only the row, or only the image, then gets both.
 package struct InputSamples: Sendable {
     let prompts: String?
     let images: String?
@@ -55,7 +56,7 @@ package struct InputSamples: Sendable {
         }
     }
 
-    /// Makes a sample of each image, and finds its row. `--match` is about the videos, and says nothing here.
+    /// Makes a sample of each image, and finds its row in the prompt list. `--match` is ignored, because it applies to videos.
     private mutating func join(_ paths: [String]) {
         samples = paths.map(Self.sample)
         for (index, path) in paths.enumerated() { samples[index].link(.image, to: path, .stated) }

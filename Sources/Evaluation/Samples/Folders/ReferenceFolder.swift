@@ -2,6 +2,9 @@ import Media
 import Records
 
 /// A folder of videos that `--reference` would match with some input images, and that start with those images.
+///
+/// It is used to suggest an option to the user. For a test set with `images/fox.png`, the folder `clips` qualifies if most images
+/// have a video there, such as `clips/fox.mp4`, and the first few of these videos begin with their images.
 struct ReferenceFolder {
     let path: String
     /// The number of samples that get a video.

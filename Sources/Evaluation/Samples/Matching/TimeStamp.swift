@@ -10,8 +10,10 @@ enum TimeStamp {
         return digits < 12 ? nil : name.firstMatch(of: syntax)
     }
 
+    /// Whether a name ends in its first time stamp.
     static func ends(_ name: String) -> Bool { match(in: name)?.range.upperBound == name.endIndex }
 
+    /// Removes the first time stamp: `fox_20250301_100512_hd` becomes `fox_hd`.
     static func removed(from name: String) -> String {
         guard let match = match(in: name) else { return name }
         let before = name[..<match.range.lowerBound]

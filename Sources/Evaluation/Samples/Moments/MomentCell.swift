@@ -1,7 +1,9 @@
 import Files
 import Records
 
-/// A start or an end as a table writes it, such as `100`, `12.5` or `00:01:02.50`.
+/// The start or end of a *moment* (a section of a longer video) as a table writes it, such as `100`, `12.5` or `00:01:02.50`.
+///
+/// The extension below parses cells that hold both as a *pair*, such as `[100, 149]`. The two values of a pair are its *edges*.
 struct MomentCell {
     let value: Double
     /// Whether it is written as a time, which makes `value` seconds under any header.
@@ -68,7 +70,8 @@ extension ManifestValue {
         }
     }
 
-    /// A comma between digits divides a pair only if nothing else does, so `1,5-2,5` has two edges.
+    /// Splits the text of one pair into its values. A comma may be a decimal mark, so it separates values only if nothing else
+    /// does: `1,5-2,5` gives `1,5` and `2,5`.
     private static func edges(in text: Substring, areFrames: Bool, mayBeOneNumber: Bool) -> [String] {
         let separators = areFrames ? ":[(; '\"–->" : "[(; '\"–->"
         let words = text.split(whereSeparator: separators.contains).map { $0.split(separator: ",") }

@@ -1,3 +1,5 @@
+// A *moment* is a section of a longer video, given by its start and end. Some datasets have one record for each video, with its
+// moments nested in a list. This file flattens such a record into one table row for each moment.
 extension ManifestRecord {
     /// The rows of a video that lists its moments as records, as in
     /// `{"id": "a", "annotations": [{"segment": [2, 8], "sentence": "…"}, …]}`. Each has the video's fields too.
@@ -8,11 +10,11 @@ extension ManifestRecord {
         else {
             return [self]
         }
-        let ofVideo = fields.filter { $0 != list }
+        let videoFields = fields.filter { $0 != list }
         return list.value.nestedMoments.map { moment in
             // Where both have a field, such as `id`, the video's is the one that names its file.
-            let fields = moment.fields.filter { field in !ofVideo.contains { $0.column == field.column } }
-            return ManifestRecord(file: file, line: moment.line, fields: ofVideo + fields)
+            let fields = moment.fields.filter { field in !videoFields.contains { $0.column == field.column } }
+            return ManifestRecord(file: file, line: moment.line, fields: videoFields + fields)
         }
     }
 

@@ -37,7 +37,7 @@ struct PromptFiles {
                 tables.append(file)
             }
         }
-        // A README may lie among tables, and a configuration among captions.
+        // Keep only the more frequent kind. A README among tables is no caption, and a configuration among captions is no table.
         if captions.count > tables.count { tables = [] } else { captions = [] }
     }
 
@@ -53,8 +53,8 @@ struct PromptFiles {
     static func commonFolder(of files: [String]) -> String {
         var folders = files[0].split(separator: "/", omittingEmptySubsequences: false).dropLast()
         for file in files {
-            let own = file.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-            folders = folders.prefix(zip(folders, own).prefix { $0 == $1 }.count)
+            let fileFolders = file.split(separator: "/", omittingEmptySubsequences: false).dropLast()
+            folders = folders.prefix(zip(folders, fileFolders).prefix { $0 == $1 }.count)
         }
         return folders.map { $0 + "/" }.joined()
     }
@@ -90,7 +90,7 @@ enum Caption {
 
     static func record(in file: String) -> ManifestRecord? {
         ReadingCache.value(for: file) { () -> ManifestRecord? in
-            // Programs write many other records beside videos, and large ones of what is seen in them.
+            // A large JSON or YAML file next to a video holds something else, such as detections, so it is not parsed.
             guard let size = FileStamp(path: file)?.size, size < 1 << 20,
                 case .record(let record)? = try? ManifestDocument(file: file).root
             else { return nil }

@@ -5,7 +5,7 @@ import Files
 struct CategoryFolders {
     private struct Folder: Hashable {
         var path: [String]
-        /// A folder of input images may lie beside those of the categories' videos.
+        /// Folders of images and of videos are kept apart, because a folder of input images next to `dog/` is no other category.
         var holdsImages: Bool
     }
 

@@ -45,14 +45,15 @@ extension ManifestRecord {
             !first.contains(where: Self.isHeader)
         else { return nil }
         let index = first.map(\.name)
-        let isCounter = index == index.indices.map(String.init)
-        guard isCounter && columns.count > 1 || fields.contains(where: Self.isHeader),
+        let isRowNumber = index == index.indices.map(String.init)
+        guard isRowNumber && columns.count > 1 || fields.contains(where: Self.isHeader),
             columns.allSatisfy({ $0.map(\.name) == index })
         else { return nil }
 
-        // In a CSV file, pandas gives the index no header either.
-        let namesRows = !isCounter && field(ManifestColumns.id) == nil && index.contains { Int($0) == nil }
-        let names = fields.map(\.name) + [namesRows ? "id" : ""]
+        // The index becomes the column `id` if it holds names. Otherwise its header stays empty, as in a CSV file from pandas.
+        let indexHoldsIDs =
+            !isRowNumber && field(ManifestColumns.id) == nil && index.contains { Int($0) == nil }
+        let names = fields.map(\.name) + [indexHoldsIDs ? "id" : ""]
         return index.indices.map { position in
             row(names, columns.map { $0[position].value } + [.text(index[position])])
         }
@@ -84,9 +85,9 @@ extension ManifestRecord {
             })
         else { return nil }
 
-        let namesItself =
+        let hasIDOrFile =
             example.field(ManifestColumns.id) != nil || example.fields.contains { $0.value.singleFile != nil }
-        let role = namesItself ? ColumnRole.category : .id
+        let role = hasIDOrFile ? ColumnRole.category : .id
         return zip(fields, groups).flatMap { group, rows in
             rows.map { row in
                 var row = row

@@ -47,11 +47,12 @@ enum PublishedLists {
     /// Throws: `TestSetError` for lists that do not fit each other.
     static func columns(_ record: ManifestRecord) throws -> [ManifestRecord]? {
         var columns: [(name: String, values: [ManifestValue])] = []
-        var settings = columns
-        var others = columns
+        var settings: [(name: String, values: [ManifestValue])] = []
+        var unknownLists: [(name: String, values: [ManifestValue])] = []
         for field in record.fields {
             guard case .list(let values) = field.value else { continue }
             let name = field.column
+            // Turn the name of a list into a header: `path_to_first_frames` becomes `first_frame`.
             let singular = (name.hasPrefix("path_to_") ? name.dropFirst(8) : name[...]).reversed().drop {
                 $0 == "s"
             }
@@ -61,24 +62,24 @@ enum PublishedLists {
             } else if ManifestColumns.known.contains(column) {
                 columns.append((column, values))
             } else {
-                others.append((field.name, values))
+                unknownLists.append((field.name, values))
             }
         }
         let files = ManifestColumns.image + ManifestColumns.video
-        guard let names = columns.first(where: { files.contains($0.name) }) else { return nil }
+        guard let fileList = columns.first(where: { files.contains($0.name) }) else { return nil }
         // As in the authors' script, a single setting holds for all samples. Seeds are not used, so any number of them will do.
         columns += settings.map { name, values in
             let isForAll = name == "seed" || Set(values).count == 1
-            return (name, isForAll ? Array(repeating: values[0], count: names.values.count) : values)
+            return (name, isForAll ? Array(repeating: values[0], count: fileList.values.count) : values)
         }
-        if let odd = columns.first(where: { $0.values.count != names.values.count }) {
+        if let mismatched = columns.first(where: { $0.values.count != fileList.values.count }) {
             throw TestSetError.definition(
                 file: record.file,
-                reason: "expected lists of one length, found \(names.values.count) × \(names.name) and "
-                    + "\(odd.values.count) × \(odd.name)")
+                reason: "expected lists of one length, found \(fileList.values.count) × \(fileList.name) and "
+                    + "\(mismatched.values.count) × \(mismatched.name)")
         }
-        columns += others.filter { $0.values.count == names.values.count }
-        return names.values.indices.map { row in
+        columns += unknownLists.filter { $0.values.count == fileList.values.count }
+        return fileList.values.indices.map { row in
             ManifestRecord(
                 file: record.file, line: record.line,
                 fields: columns.map { .init(name: $0.name, line: record.line, value: $0.values[row]) })
