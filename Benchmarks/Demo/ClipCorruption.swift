@@ -30,24 +30,23 @@ package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
         precondition((0...1).contains(degree), "degree \(degree)")
         guard degree > 0, !frames.isEmpty else { return frames }
         var random = DemoRandom(rawValue, seed: seed)
-        let spoilt = Int((degree * Double(frames.count - 1)).rounded())
+        let replacedFrames = Int((degree * Double(frames.count - 1)).rounded())
         switch self {
         case .noise: return frames.map { $0.noisy(deviation: 60 * degree, random: &random) }
         case .blur: return frames.map { $0.smoothed(passes: Int((16 * degree).rounded())) }
         case .jitter:
-            let reach = Int((8 * degree).rounded())
+            let largestShift = Int((8 * degree).rounded())
             return frames.enumerated().map { index, frame in
-                let (right, down) = (
-                    random.below(2 * reach + 1) - reach, random.below(2 * reach + 1) - reach
-                )
+                let right = random.below(2 * largestShift + 1) - largestShift
+                let down = random.below(2 * largestShift + 1) - largestShift
                 return index == 0 ? frame : frame.shifted(right: right, down: down)
             }
         case .shuffle: return Self.reordered(frames, degree: degree, random: &random)
         case .freeze:
-            let kept = frames.count - spoilt
+            let kept = frames.count - replacedFrames
             return (0..<frames.count).map { frames[min($0, kept - 1)] }
         case .subjectSwap:
-            let kept = frames.count - spoilt
+            let kept = frames.count - replacedFrames
             return (0..<frames.count).map { $0 < kept ? frames[$0] : other[$0] }
         case .captionSwap: return frames
         }
@@ -62,12 +61,12 @@ package enum ClipCorruption: String, Sendable, CaseIterable, Codable {
     private static func reordered(
         _ frames: [RGBImage], degree: Double, random: inout DemoRandom
     ) -> [RGBImage] {
-        var places = Array(frames.indices)
-        for index in places.indices.reversed() { places.swapAt(index, random.below(index + 1)) }
-        let moved = Array(places.prefix(max(2, Int((degree * Double(frames.count)).rounded()))))
+        var positions = Array(frames.indices)
+        for index in positions.indices.reversed() { positions.swapAt(index, random.below(index + 1)) }
+        let moved = Array(positions.prefix(max(2, Int((degree * Double(frames.count)).rounded()))))
         var result = frames
-        for (index, place) in moved.enumerated() {
-            result[place] = frames[moved[(index + 1) % moved.count]]
+        for (index, position) in moved.enumerated() {
+            result[position] = frames[moved[(index + 1) % moved.count]]
         }
         return result
     }
@@ -101,9 +100,9 @@ extension RGBImage {
             for (step, length) in [(3, width), (3 * width, height)] {
                 let before = levels
                 for index in levels.indices {
-                    let place = index / step % length
-                    let previous = before[place == 0 ? index : index - step]
-                    let next = before[place == length - 1 ? index : index + step]
+                    let position = index / step % length
+                    let previous = before[position == 0 ? index : index - step]
+                    let next = before[position == length - 1 ? index : index + step]
                     levels[index] = 0.25 * previous + 0.5 * before[index] + 0.25 * next
                 }
             }

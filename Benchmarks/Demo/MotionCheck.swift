@@ -2,8 +2,10 @@ import Media
 
 /// Checks whether a generated video moves like the real clip with the same first frame.
 ///
-/// Every frame is predicted from the next at the pixels that the renderer moves by half a pixel or more and that stay
-/// visible: where the true flow takes them, where they are, and where the flow backwards would take them.
+/// The real clip is a rendered demo clip, so its optical flow is known exactly. Take a pixel that the flow moves by (dx, dy). In
+/// the generated video, its colour is compared with three positions in the next frame: at +(dx, dy) (`forward`), at the same
+/// position (`still`), and at −(dx, dy) (`backward`). If the video moves correctly, the forward error is the smallest. Only
+/// pixels that move by half a pixel or more and stay visible are counted.
 package struct MotionCheck: Sendable {
     /// The mean squared errors of the three predictions, in squared 8-bit values.
     package let forward, still, backward: Double
@@ -30,7 +32,10 @@ package struct MotionCheck: Sendable {
     private static func errors(_ frames: [RGBImage], _ flows: [OpticalFlow]) -> (
         forward: Double, still: Double, backward: Double
     ) {
-        var (forward, still, backward, count) = (0.0, 0.0, 0.0, 0.0)
+        var forward = 0.0
+        var still = 0.0
+        var backward = 0.0
+        var count = 0.0
         for (flow, (now, next)) in zip(flows, zip(frames, frames.dropFirst())) {
             flow.forEachMovingPixel { pixel, dx, dy in
                 let (x, y) = (Double(pixel % flow.width), Double(pixel / flow.width))

@@ -6,6 +6,10 @@ import Media
 import Records
 import Tensor
 
+/// The command `i2vbench-benchmark`, which times kernels, networks and decoding on this machine.
+///
+/// By default, it measures each case of `BenchmarkRegistry` and prints a table. On a GPU, it begins with a `DeviceReport`. With
+/// `--worker`, it instead runs one case whenever another program asks, so that the two can be timed alternately.
 @main
 struct Benchmark: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -122,8 +126,12 @@ struct BenchmarkCase: Sendable {
         name: String, shape: String, operations: Double = 0, bytes: Double = 0, isSlow: Bool = false,
         prepare: @escaping @Sendable () throws -> @Sendable () throws -> Void
     ) {
-        (self.name, self.shape, self.operations, self.bytes) = (name, shape, operations, bytes)
-        (self.isSlow, self.prepare) = (isSlow, prepare)
+        self.name = name
+        self.shape = shape
+        self.operations = operations
+        self.bytes = bytes
+        self.isSlow = isSlow
+        self.prepare = prepare
     }
 }
 

@@ -3,6 +3,9 @@ import Networks
 import Tensor
 
 // The blocks of ConsistI2V's U-Net, at the shapes that 16 frames of 256×256 give them.
+//
+// A *level* is one resolution of the U-Net, from 32×32 down to 4×4. Each kind of block at each level is a benchmark case, such as
+// `unet_residual_32`. `products` counts a block's multiply-adds for each element of its input, from which the GFLOP/s follow.
 extension ComparedWork {
     private struct Level {
         var side: Int

@@ -3,8 +3,11 @@ import Networks
 import Statistics
 import Tensor
 
-/// A network at one size with synthetic weights, or a metric of a set of features: the same work that `compare_torch.py`
-/// times, under the same ids, on the same inputs.
+/// A computation that is timed both here and in PyTorch, such as a network at one size or a metric of a set of features.
+///
+/// `compare_torch.py` has the same cases under the same ids. Both sides derive the weights and inputs from their names, so the
+/// outputs can be compared too. Most of this file is the list of cases. Each has an id, a title, the shape of its input, its
+/// number of floating-point operations, and a closure that prepares it.
 struct ComparedWork: Sendable {
     /// Does the work once; the output lets two implementations be compared.
     typealias Forward = @Sendable () throws -> Tensor
@@ -23,8 +26,12 @@ struct ComparedWork: Sendable {
         _ id: String, _ title: String, _ shape: String, _ operations: Double, isSlow: Bool = false,
         prepare: @escaping @Sendable () throws -> Forward
     ) {
-        (self.id, self.title, self.shape) = (id, title, shape)
-        (self.operations, self.isSlow, self.prepare) = (operations, isSlow, prepare)
+        self.id = id
+        self.title = title
+        self.shape = shape
+        self.operations = operations
+        self.isSlow = isSlow
+        self.prepare = prepare
     }
 
     /// A network with one input, `shape` channels-first as files hold it.
@@ -185,7 +192,8 @@ struct ComparedWork: Sendable {
     /// A quarter of the full widths, so that it runs on common machines; the full U-Net's weights take 21 GB.
     private static let lookBack: [ComparedWork] = [16, 32, 48, 96].map { frames in
         var config = LookBackConfig()
-        (config.blockOutChannels, config.normNumGroups) = ([80, 160, 320, 320], 16)
+        config.blockOutChannels = [80, 160, 320, 320]
+        config.normNumGroups = 16
         return ComparedWork(
             "lookback_\(frames)", "look-back U-Net, ¼ width", "\(frames)×4×32×32",
             UNetCost(config, height: 32, width: 32, frames: frames).necessary, isSlow: true
@@ -197,7 +205,7 @@ struct ComparedWork: Sendable {
         }
     }
 
-    /// Metrics of sets, from the features on, with all that they report beside the value.
+    /// Distribution metrics. The features are given, so only the statistics are timed.
     private static let sets = [
         set("fid", "FID from features", [4096, 2048], 51.54e9, isSlow: true) {
             [try FrechetDistance($0[0], $0[1], divisor: .countMinusOne).value]
@@ -231,9 +239,9 @@ struct ComparedWork: Sendable {
         ComparedWork(
             id, title, shape ?? "2×\(size[0])×\(size[1])", operations, isSlow: isSlow
         ) {
-            let sets = ["generated", "real"].enumerated().map { place, side in
+            let sets = ["generated", "real"].enumerated().map { setIndex, side in
                 let values = draw("\(id)_\(side)", size).mapped {
-                    $0 * (1 - 0.2 * Float(place)) + 0.1 * Float(place)
+                    $0 * (1 - 0.2 * Float(setIndex)) + 0.1 * Float(setIndex)
                 }.values
                 return FeatureMatrix(name: side, rows: size[0], columns: size[1], values: values)
             }
@@ -244,8 +252,9 @@ struct ComparedWork: Sendable {
         }
     }
 
-    /// Input of variance one.
-    /// - Parameter order: of the axes; nil puts channels last in images and videos.
+    /// Returns a random input of variance one, which its name determines.
+    ///
+    /// - Parameter order: the order of the axes; nil puts channels last in images and videos.
     static func draw(_ name: String, _ shape: [Int], order: [Int]? = nil) -> Tensor {
         unit(name, shape, order).mapped { $0 * 1.7320508 }
     }

@@ -18,7 +18,7 @@ struct DeviceReport {
     let isQuick: Bool
 
     private var device: Device { compute.device }
-    /// On a processor, a video of the published model takes hours.
+    /// Whether the demo's model is used. That is so without a GPU too, where a video of the published model takes hours.
     private var isSmall: Bool { isQuick || !device.name.hasPrefix("cuda") }
 
     func run() throws {
@@ -52,8 +52,8 @@ struct DeviceReport {
         }
     }
 
-    /// One forward pass of the denoiser with synthetic weights. Every kind of weights is made anew, so that there is one at a
-    /// time in memory.
+    /// Compares one forward pass of the U-Net on the device, in fp32 and fp16, with the CPU's result. The synthetic weights are
+    /// created again for each pass, so that only one copy is in memory at a time.
     private func denoiser() throws {
         guard !isQuick, let runner = device.runner,
             let work = ComparedWork.all.first(where: { $0.id == "unet" })
@@ -65,7 +65,8 @@ struct DeviceReport {
         let measured = MeasuredRunner(runner)
         for (precision, limit) in [(Precision.float32, 1e-4), (.float16, 1e-2)] {
             var compute = compute
-            (compute.precision, compute.device) = (precision, Device(name: device.name, runner: measured))
+            compute.precision = precision
+            compute.device = Device(name: device.name, runner: measured)
             let found = try Compute.$current.withValue(compute) { try work.prepare()() }
             row(
                 "\(work.title) \(work.shape), \(precision.rawValue): relative error",
@@ -90,9 +91,9 @@ struct DeviceReport {
             width: side, height: side,
             pixels: (0..<side * side * 3).map { UInt8($0 / 3 % side ^ $0 / 3 / side) })
         let request = GenerationRequest(firstFrame: image, prompt: "a ball rolls over a table", seed: 1)
-        let free = device.runner?.freeMemory
+        let freeBefore = device.runner?.freeMemory
         let clock = ContinuousClock()
-        func made(_ precision: Precision) throws -> (video: GeneratedVideo, seconds: Double) {
+        func timedVideo(_ precision: Precision) throws -> (video: GeneratedVideo, seconds: Double) {
             try with(precision) {
                 var video = try generator.generate(request) { _, _ in }
                 let seconds =
@@ -100,7 +101,7 @@ struct DeviceReport {
                 return (video, seconds)
             }
         }
-        let half = try made(.float16)
+        let half = try timedVideo(.float16)
         let format = generator.settings.format
         let title =
             "video of \(half.video.frames.count) frames of \(format.width)×\(format.height), "
@@ -108,46 +109,47 @@ struct DeviceReport {
         row(
             "\(title), fp16: seconds", String(format: "%.1f", half.seconds),
             isSmall ? "" : "H100 ≤ 8, RTX 4090 ≤ 15")
-        if let free, let left = device.runner?.freeMemory {
+        if let freeBefore, let freeAfter = device.runner?.freeMemory {
             row(
-                "GPU memory for it: GiB", String(format: "%.1f", Double(free - left) / 1_073_741_824), "≤ 16")
+                "GPU memory for it: GiB",
+                String(format: "%.1f", Double(freeBefore - freeAfter) / 1_073_741_824), "≤ 16")
         }
-        let single = try made(.float32)
+        let single = try timedVideo(.float32)
         row("the same, fp32: seconds", String(format: "%.1f", single.seconds), "")
         let ratio = Self.peakSignalToNoise(half.video.frames, single.video.frames)
         row("its frames, fp16 against fp32: PSNR in dB", String(format: "%.1f", ratio), "≥ 30")
         try scores(generator, image)
     }
 
-    /// Whether half precision changes what metrics say: means over videos in fp16, and the interval of the same in fp32.
+    /// Shows whether half precision changes scores. It generates a few videos in both precisions, and prints each metric's mean
+    /// in fp16 next to its confidence interval in fp32.
     private func scores(_ generator: any BundledGenerator, _ image: RGBImage) throws {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent(
             "precision-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
         let precisions = [Precision.float32, .float16]
-        let places = precisions.map { folder.appendingPathComponent($0.rawValue) }
-        let (count, rate) = (isSmall ? 4 : 8, FrameRate(generator.settings.format.framesPerSecond))
-        for (precision, place) in zip(precisions, places) {
-            try FileManager.default.createDirectory(at: place, withIntermediateDirectories: true)
+        let videoFolders = precisions.map { folder.appendingPathComponent($0.rawValue) }
+        let count = isSmall ? 4 : 8
+        let rate = FrameRate(generator.settings.format.framesPerSecond)
+        for (precision, videoFolder) in zip(precisions, videoFolders) {
+            try FileManager.default.createDirectory(at: videoFolder, withIntermediateDirectories: true)
             for seed in 0..<count {
                 let request = GenerationRequest(firstFrame: image, prompt: "a ball rolls", seed: UInt64(seed))
                 let video = try with(precision) { try generator.generate(request) { _, _ in } }
                 try VideoWriter.write(
-                    video.frames, to: place.appendingPathComponent("\(seed).mkv").path, frameRate: rate,
+                    video.frames, to: videoFolder.appendingPathComponent("\(seed).mkv").path, frameRate: rate,
                     encoding: .ffv1)
             }
         }
         let metrics = [MetricName.temporalFlickering, .subjectConsistency]
         var evaluation = try Evaluation(
-            videos: places[0].path, places[1].path, metrics: metrics, weights: "demo",
+            videos: videoFolders[0].path, videoFolders[1].path, metrics: metrics, weights: "demo",
             folder: folder.appendingPathComponent("results").path)
         evaluation.isOffline = true
         let report = try evaluation.run().report
         for metric in metrics {
-            let (exact, half) = (
-                report.aggregates.group(variantID: precisions[0].rawValue, metric: metric.id),
-                report.aggregates.group(variantID: precisions[1].rawValue, metric: metric.id)
-            )
+            let exact = report.aggregates.group(variantID: precisions[0].rawValue, metric: metric.id)
+            let half = report.aggregates.group(variantID: precisions[1].rawValue, metric: metric.id)
             row(
                 "\(metric.id) of \(count) videos in fp16",
                 half.map { String(format: "%.4f", $0.summary.mean) } ?? "none",
@@ -240,7 +242,8 @@ extension DeviceReport {
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
         process.arguments = ["python3"] + arguments
         if isQuiet {
-            (process.standardOutput, process.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
+            process.standardOutput = FileHandle.nullDevice
+            process.standardError = FileHandle.nullDevice
         }
         try process.run()
         process.waitUntilExit()

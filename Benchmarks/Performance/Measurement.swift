@@ -177,11 +177,13 @@ struct BenchmarkTable {
 
 /// Serves one case on standard input and output, so that another program can time it in turn with others.
 ///
-/// Prints `ready`, then answers every line: `run` with the seconds of one call on the clock and of the processors,
-/// `sum` with the number of outputs and the sum of their magnitudes, `floor` with the seconds that its operations take at the
-/// processor's peak.
+/// It prints `ready`, and then answers each line of its input:
+/// - `run`: the wall-clock seconds and the CPU seconds of one call.
+/// - `sum`: the number of output values, and the sum of their magnitudes.
+/// - `values`: the bytes of the output, in Base64.
+/// - `floor`: the seconds that the case's operations would take at the CPU's peak rate.
 struct Worker {
-    /// A sample of a short call is the median of calls that fill this many seconds.
+    /// A short call is repeated for this many seconds, and `run` reports the median.
     static let sampleSeconds = 0.25
 
     let work: ComparedWork

@@ -253,10 +253,9 @@ final class FirstFrames {
 
     /// Returns the distances of the similar images for each chosen frame. Frames of about the same shape share one index of the
     /// images.
-    private static func similarImages(of chosen: [Int], _ frames: [Picture?], among inputs: [Picture?])
-        -> [Int:
-        [Int: Float]]
-    {
+    private static func similarImages(
+        of chosen: [Int], _ frames: [Picture?], among inputs: [Picture?]
+    ) -> [Int: [Int: Float]] {
         var found: [Int: [Int: Float]] = [:]
         for group in chosen.grouped(by: { frames[$0].map { (30 * $0.image.aspectRatio).rounded() } }) {
             guard let shape = frames[group[0]]?.image.aspectRatio else { continue }

@@ -268,7 +268,7 @@ extension TableCheck {
         }
     }
 
-    /// Returns a model with too few videos of which it is unknown which are missing, or nil.
+    /// Returns a model that lacks some videos, if it is unknown which ones. Returns nil if there is no such model.
     ///
     /// For example, a model has the videos 0 to 8 for ten prompts. The last job may have failed, or any earlier one, after which
     /// all numbers have shifted. Its first frames have not shown which.

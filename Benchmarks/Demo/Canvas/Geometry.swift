@@ -29,7 +29,7 @@ struct Affine: Sendable, Hashable {
 
     static func scale(_ factor: Double) -> Affine { scale(factor, factor) }
 
-    /// A rotation that is clockwise on the screen, since y points down.
+    /// A rotation by a number of full turns, so 0.25 is 90°. It is clockwise on the screen, since y points down.
     static func rotation(turns: Double) -> Affine {
         let sine = Trigonometry.sine(turns: turns)
         let cosine = Trigonometry.cosine(turns: turns)
@@ -92,7 +92,7 @@ struct Motion: Sendable {
 
     func scaled(_ factor: Double) -> Motion { carrying(Motion { _ in .scale(factor) }) }
 
-    /// The motion of something that is carried: first `carried`, then this.
+    /// Combines this motion with one that is relative to it: `path.carrying(.spin(…))` is a wheel that spins as it travels.
     func carrying(_ carried: Motion) -> Motion {
         Motion { frame in placement(frame) * carried(frame) }
     }

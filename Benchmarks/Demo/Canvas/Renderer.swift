@@ -2,6 +2,10 @@ import Media
 
 /// Draws scenes. Every pixel is the mean of 4×4 point samples, so edges are smooth, and only IEEE additions,
 /// multiplications, divisions and square roots are used, so the bytes are the same on every machine.
+///
+/// A `Scene` is a list of layers, each with a shape, a paint and a motion. To draw a frame, `placed` computes where each layer
+/// is, and `image` paints tiles of 8×8 pixels from the front layer to the back. The extensions at the end derive the exact
+/// optical flow and the objects' bounding boxes from the same layers.
 struct Renderer: Sendable {
     static let samplesPerSide = 4
     /// Layers are looked up once for a square of this many pixels.

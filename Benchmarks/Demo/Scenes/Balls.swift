@@ -1,4 +1,7 @@
 /// Draws the demo category `balls`: a ball that rolls or bounces on grass, on a beach or in a room.
+///
+/// `kind`, from 0 to 3, selects the direction and whether the ball bounces. Coordinates run from 0 to 64, with y pointing down,
+/// and later layers cover earlier ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func balls(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 0
@@ -11,22 +14,22 @@ extension Scene {
         let (color, other) = random.pair(NamedColor.lively)
         let speed = random.within(1.9, 2.4) * (toRight ? 1 : -1)
         let startX = toRight ? random.within(12, 17) : random.within(47, 52)
-        let rest = ground + random.within(5, 8) - radius
+        let restingY = ground + random.within(5, 8) - radius
         let spin = speed / (radius * 6.283185307179586)
         let period = random.within(7, 8.5)
-        let leap = random.within(18, 24)
+        let bounceHeight = random.within(18, 24)
         let phase = random.within(0.1, 0.5)
         let height: @Sendable (Double) -> Double = { frame in
             guard bounces else { return 0 }
             let cycle = phase + frame / period
             let share = cycle - cycle.rounded(.down)
-            return 4 * leap * share * (1 - share)
+            return 4 * bounceHeight * share * (1 - share)
         }
 
         add(
             .ellipse(0, radius - 0.6, radius * 0.95, 2), .solid(Color(0, 0, 0)), opacity: 0.28,
-            .glide(startX, rest, speed, 0))
-        let path = Motion { frame in .shift(startX + speed * frame, rest - height(frame)) }
+            .glide(startX, restingY, speed, 0))
+        let path = Motion { frame in .shift(startX + speed * frame, restingY - height(frame)) }
         naming("ball") { $0.addBall(radius: radius, color.color, other.color, path.carrying(.spin(spin))) }
 
         let verb = bounces ? "bounces" : "rolls"

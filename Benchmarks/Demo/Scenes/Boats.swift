@@ -1,4 +1,7 @@
 /// Draws the demo category `boats`: a sailboat or a steamboat that crosses the sea.
+///
+/// `kind`, from 0 to 3, selects the direction and the boat. Coordinates run from 0 to 64, with y pointing down, and later layers
+/// cover earlier ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func boats(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 0

@@ -1,4 +1,7 @@
 /// Draws the demo category `fish`: one or three fish that swim among seaweed and bubbles.
+///
+/// `kind`, from 0 to 3, selects the direction and the number of fish. Coordinates run from 0 to 64, with y pointing down, and
+/// later layers cover earlier ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func fish(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 1

@@ -1,4 +1,7 @@
 /// Draws the demo category `houses`: the camera zooms in on a house or a castle, or out from it.
+///
+/// `kind`, from 0 to 3, selects the direction and the building. Coordinates run from 0 to 64, with y pointing down, and later
+/// layers cover earlier ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func houses(_ kind: Int) -> Caption {
         let approaches = kind % 2 == 0

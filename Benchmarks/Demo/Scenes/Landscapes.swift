@@ -1,4 +1,7 @@
 /// Draws the demo category `landscapes`: mountains, a desert, a forest or a city at night.
+///
+/// `kind`, from 0 to 3, selects the landscape. Coordinates run from 0 to 64, with y pointing down, and later layers cover earlier
+/// ones. The result is the clip's prompt and labels.
 extension Scene {
     /// A camera that pans over a landscape; what is near passes faster.
     mutating func landscapes(_ kind: Int) -> Caption {
@@ -23,7 +26,7 @@ extension Scene {
         let light = random.pick([Daylight.day, .dawn])
         addSky(light, horizon: 44)
         addCloud(light, size: 1.1, .glide(random.within(10, 54), 13, pan * 0.15, 0))
-        for (share, base, height, grey) in [(0.35, 44.0, 34.0, 0.3), (0.6, 50, 30, 0)] {
+        for (relativeSpeed, base, height, grey) in [(0.35, 44.0, 34.0, 0.3), (0.6, 50, 30, 0)] {
             let ridge: @Sendable (Double) -> Double = { x in
                 let wave = Noise.ridge(x / 19, seed: seed &+ UInt64(base))
                 // Folding the noise gives sharp summits.
@@ -40,7 +43,7 @@ extension Scene {
             naming(name) {
                 $0.add(
                     .below(highest: base - height, ridge), paint.mottled(0.3, grain: 3, seed: seed),
-                    .glide(0, 0, pan * share, 0))
+                    .glide(0, 0, pan * relativeSpeed, 0))
             }
         }
         addMeadow(top: 51, pan: pan, seed: seed)
@@ -54,10 +57,10 @@ extension Scene {
         let light = random.pick([Daylight.day, .sunset])
         addSky(light, horizon: 42)
         addSun(light, x: random.within(14, 50), y: 13, radius: 6)
-        for (share, base, tone) in [(0.4, 44.0, 0.05), (0.7, 51, 0.16)] {
+        for (relativeSpeed, base, tone) in [(0.4, 44.0, 0.05), (0.7, 51, 0.16)] {
             addHills(
                 base: base, height: 13, breadth: 20, seed: seed &+ UInt64(base), Color(0xc98d45).darker(tone),
-                Color(0xf4cf8a).darker(tone), .glide(0, 0, pan * share, 0))
+                Color(0xf4cf8a).darker(tone), .glide(0, 0, pan * relativeSpeed, 0))
         }
         naming("sand") { $0.add(.below(54), .sand(seed: seed, top: 54), .glide(0, 0, pan, 0)) }
         addRow(every: 19, pan: pan) { scene, x, size in
@@ -91,17 +94,17 @@ extension Scene {
         naming("moon") {
             $0.add(.circle(moonX, 11, 5), .radial(0xfdf8de, 0xd9d2ac, x: moonX, y: 11, radius: 5))
         }
-        let rows: [(share: Double, foot: Double, wall: Color)] = [
+        let rows: [(relativeSpeed: Double, foot: Double, wall: Color)] = [
             (0.45, 58, Color(0x3a3f6b)), (1, 66, Color(0x23264a)),
         ]
         for row in rows {
             var left = -60.0
             while left < 124 {
                 let width = random.within(9, 15)
-                let height = random.within(22, 42) * (row.share == 1 ? 0.85 : 1)
+                let height = random.within(22, 42) * (row.relativeSpeed == 1 ? 0.85 : 1)
                 addTower(
                     left: left, width: width - 1, height: height, foot: row.foot, wall: row.wall, seed: seed,
-                    .glide(0, 0, pan * row.share, 0))
+                    .glide(0, 0, pan * row.relativeSpeed, 0))
                 left += width
             }
         }

@@ -1,4 +1,7 @@
 /// Draws the demo category `sky`: a balloon, an aeroplane, a bird or a rocket in flight.
+///
+/// `kind`, from 0 to 3, selects what flies. Coordinates run from 0 to 64, with y pointing down, and later layers cover earlier
+/// ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func sky(_ kind: Int) -> Caption {
         switch kind {

@@ -1,4 +1,7 @@
 /// Draws the demo category `vehicles`: a car, bus or truck on a city street or a country road.
+///
+/// `kind`, from 0 to 3, selects the direction and the vehicle. Coordinates run from 0 to 64, with y pointing down, and later
+/// layers cover earlier ones. The result is the clip's prompt and labels.
 extension Scene {
     mutating func vehicles(_ kind: Int) -> Caption {
         let toRight = kind % 2 == 1

@@ -1,4 +1,7 @@
 /// Draws the demo category `windmills`.
+///
+/// `kind`, from 0 to 3, selects what turns. Coordinates run from 0 to 64, with y pointing down, and later layers cover earlier
+/// ones. The result is the clip's prompt and labels.
 extension Scene {
     /// Things that turn on the spot: windmills, wind turbines, Ferris wheels.
     mutating func windmills(_ kind: Int) -> Caption {

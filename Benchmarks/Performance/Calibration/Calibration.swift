@@ -4,6 +4,10 @@ import Statistics
 import Tensor
 
 /// Measures the intervals and tests of reports by simulation, for the figures in this folder's README.md.
+///
+/// Each table draws many artificial test sets whose true values are known, and analyses them with the code of real reports. The
+/// *coverage* is how often a 95 % interval contains the true value. A *false positive* is a significant difference between two
+/// models that are in fact equal.
 struct Calibration: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Measure the coverage of confidence intervals and the false-positive rate of tests.")
@@ -81,7 +85,7 @@ struct Simulation {
 
     func includes(_ row: String) -> Bool { only.map { row.contains($0) } ?? true }
 
-    /// Every cell has a stream of its own, so that it does not depend on which other rows are computed.
+    /// Returns the random numbers for one cell of a table. Each cell has its own seed, so that `--only` changes no result.
     func draws(_ row: String, _ size: Int) -> Draws {
         let name = row.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) }
         var mixer = SplitMix64(seed: name &* 31 &+ UInt64(size))

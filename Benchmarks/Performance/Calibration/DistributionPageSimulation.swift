@@ -5,7 +5,11 @@ import Reports
 import Statistics
 import Tensor
 
-/// Builds first pages with FVD, FID and IS from simulated features, through the code that reports use.
+/// Measures how often the first page of a report draws wrong conclusions from FVD, FID and IS.
+///
+/// A *claim* is a statement on that page, such as "A is better than B in FVD". `run` simulates the features of four variants that
+/// are equally good, builds the page, and counts the pages that claim a difference. `runPower` starts from real features of two
+/// different models, and counts how often the page finds their difference.
 struct DistributionPageSimulation {
     let simulation: Simulation
 
@@ -56,8 +60,8 @@ struct DistributionPageSimulation {
     }
 
     private static func favoursLastVariant(_ claim: Claim) -> Bool {
-        let isOfSets = !claim.metrics.contains { id in videoMetrics.contains { $0.id == id } }
-        return isOfSets && claim.variants.contains(variants[variants.count - 1].id)
+        let isOfDistributionMetrics = !claim.metrics.contains { id in videoMetrics.contains { $0.id == id } }
+        return isOfDistributionMetrics && claim.variants.contains(variants[variants.count - 1].id)
     }
 
     private func sets(_ scenario: Scenario, samples: Int, _ draws: inout Draws) -> [Sets] {
@@ -75,10 +79,11 @@ struct DistributionPageSimulation {
             let reference = model.reference(samples: samples, &draws)
             let videos = Self.variants.indices.map { index -> SimulatedSet in
                 let isLast = index == Self.variants.count - 1
-                var own = model
-                if isLast, scenario == .copying { own.resemblance = 0.98 }
-                if isLast, scenario == .narrow { own.spread = 0.8 }
-                return own.videos(samples: samples, following: reference, &draws).without(failed[index])
+                var variantModel = model
+                if isLast, scenario == .copying { variantModel.resemblance = 0.98 }
+                if isLast, scenario == .narrow { variantModel.spread = 0.8 }
+                return variantModel.videos(samples: samples, following: reference, &draws).without(
+                    failed[index])
             }
             return Sets(metric: metric, reference: reference, videos: videos)
         }
@@ -163,9 +168,9 @@ extension DistributionPageSimulation {
             guard let metric = try MetricRegistry.metric(real.metric) as? any SetMetric else { continue }
             let name = "\(metric.descriptor.title), \(real.effect)"
             guard simulation.includes(name) else { continue }
-            var isSettled = false
+            var hasEnoughPower = false
             let cells = try Self.sizes.map { size -> String in
-                guard !isSettled else { return "" }
+                guard !hasEnoughPower else { return "" }
                 var draws = simulation.draws(name, size)
                 var joint = Frequency()
                 var separate = Frequency()
@@ -174,7 +179,7 @@ extension DistributionPageSimulation {
                     joint.add(found.joint)
                     separate.add(found.separate)
                 }
-                isSettled = min(joint.percent, separate.percent) >= 80
+                hasEnoughPower = min(joint.percent, separate.percent) >= 80
                 return "\(joint.text) / \(separate.text)"
             }
             simulation.printRow([name] + cells)
@@ -186,12 +191,14 @@ extension DistributionPageSimulation {
         -> (joint: Bool, separate: Bool)
     {
         let drawn = Self.mixtures(of: [real.reference, real.baseline, real.model], samples: samples, &draws)
-        // The page has the family of the demo: four variants, and two more distribution metrics.
+        // The correction for multiple tests depends on their number. As in the demo, the page has four variants and three
+        // distribution metrics.
         let others = sets(.independent, samples: samples, &draws).filter {
             $0.metric.descriptor.title != metric.descriptor.title
         }
-        let own = Sets(metric: metric, reference: drawn[0], videos: [drawn[1], drawn[2], drawn[2], drawn[2]])
-        let report = try report(of: [own] + others.prefix(2), isGrouped: false, &draws)
+        let testedSets = Sets(
+            metric: metric, reference: drawn[0], videos: [drawn[1], drawn[2], drawn[2], drawn[2]])
+        let report = try report(of: [testedSets] + others.prefix(2), isGrouped: false, &draws)
 
         let ids = Self.variants.map(\.id)
         let id = metric.descriptor.id
@@ -206,7 +213,8 @@ extension DistributionPageSimulation {
         return (joint, test?.pValue ?? 1 < Self.separateLevel && hasSameSign)
     }
 
-    /// New samples with the joint covariance of the real ones: each is half a real sample and half a Gaussian, by variance.
+    /// Makes any number of new samples with the mean and covariance of the real ones. Each is a weighted sum of the real samples:
+    /// half of its variance comes from one of them, and half from Gaussian weights on all. All sets use the same weights.
     private static func mixtures(of sets: [[[[Float]]]], samples: Int, _ draws: inout Draws) -> [SimulatedSet]
     {
         let count = sets[0].count
@@ -214,8 +222,8 @@ extension DistributionPageSimulation {
             var weights = (0..<count).map { _ in draws.normal() * (0.5 / Double(count)).squareRoot() }
             weights[draws.random.index(below: count)] += 0.5.squareRoot()
             // They add up to 1, so the mean stays.
-            let rest = (1 - weights.reduce(0, +)) / Double(count)
-            return weights.map { Float($0 + rest) }
+            let correction = (1 - weights.reduce(0, +)) / Double(count)
+            return weights.map { Float($0 + correction) }
         }
         return sets.map { real in
             let rows = Tensor([count, real[0].count * real[0][0].count], real.flatMap { $0.joined() })

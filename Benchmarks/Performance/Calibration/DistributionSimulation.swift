@@ -6,6 +6,10 @@ import Tensor
 /// Errors, intervals and paired tests of the distribution metrics, on simulated features.
 ///
 /// Every repetition draws new samples, their real clips, and the videos of two equal models.
+///
+/// The models are equal, so every significant difference is a false positive. A cell of the main table has three numbers: how
+/// often the interval covers the metric's mean value, how often the paired test is significant, and the reported standard error
+/// divided by the real one.
 struct DistributionSimulation {
     let simulation: Simulation
 
@@ -111,10 +115,10 @@ struct DistributionSimulation {
                 var falsePositives = Frequency()
                 for _ in 0..<simulation.repetitions(1000) {
                     let reference = models[0].reference(samples: size, &draws)
-                    let theirs = try SetFeatures(reference, .i3dTATS)
+                    let referenceFeatures = try SetFeatures(reference, .i3dTATS)
                     let distances = try models.compactMap { model in
                         try SetFeatures(model.videos(samples: size, following: reference, &draws), .i3dTATS)
-                            .unpairedDistance(to: theirs)
+                            .unpairedDistance(to: referenceFeatures)
                     }
                     falsePositives.add(Self.isSignificant([(distances[0], distances[1])]))
                 }

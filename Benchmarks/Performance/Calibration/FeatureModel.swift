@@ -3,17 +3,22 @@ import Metrics
 import Tensor
 
 /// Simulates feature vectors with independent components, of which the k-th has the variance scale²/k^decay.
+///
+/// `reference` draws a hidden *content* vector for each sample. `videos` mixes that content with new noise, so that a generated
+/// video resembles its reference video. Both then scale the components, and `videos` shifts their mean.
 struct FeatureModel {
     var dimension = 32
     /// The shift of the generated features' mean, in standard deviations of every component.
     var shift = 0.0
     /// Correlation of a generated video with the real clip of its sample.
     var resemblance = 0.0
+    /// The number of generated videos for each sample.
     var seeds = 1
     /// The number of vectors per video. Any two of them have a correlation of 0.8.
     var frames = 1
     /// Whether components are exponential instead of normal.
     var isSkewed = false
+    /// The number of reference videos, as a multiple of the number of samples.
     var referenceRatio = 1.0
     var decay = 1.0
     var scale = 1.0
@@ -42,12 +47,12 @@ struct FeatureModel {
     func videos(samples: Int, following reference: SimulatedSet, _ draws: inout Draws) -> SimulatedSet {
         var set = SimulatedSet(name: "videos")
         let deviations = deviations
-        let own = (1 - resemblance * resemblance).squareRoot()
+        let noiseWeight = (1 - resemblance * resemblance).squareRoot()
         var group: [Double] = []
         for sample in 0..<samples {
             for _ in 0..<seeds {
                 let content = zip(reference.contents[sample], vector(of: sample, in: &group, &draws)).map {
-                    spread * (resemblance * $0 + own * $1)
+                    spread * (resemblance * $0 + noiseWeight * $1)
                 }
                 set.add(features(content, deviations, shift: shift, &draws), sample: sample)
             }

@@ -4,7 +4,9 @@ import Statistics
 
 /// The error rate of `--until-decided fvd`, and the share of the samples that it uses, at the size of I3D's features.
 ///
-/// The effects are shifts of the mean that give the differences in FVD of the paper's ablation.
+/// That option stops generating videos once a sequential test can tell how a model compares with the baseline. Each repetition
+/// draws features for both, and shows the test ever more samples until it decides. The means of the features are shifted so that
+/// the two FVDs are those of a pair of rows in the paper's ablation.
 struct KernelStoppingSimulation {
     let simulation: Simulation
 
@@ -75,13 +77,14 @@ struct KernelStoppingSimulation {
         var outcome: SequentialTest.Outcome?
         for count in SequentialKernelTest.sampleCounts(upTo: Self.samples) where outcome?.isDecided != true {
             let real = reference.prefix(count)
-            let looks = try sets.compactMap { set in
+            let interimResults = try sets.compactMap { set in
                 try metric.distance(of: set.prefix(count), on: real.samples, against: real, isPaired: true)
                     .map {
                         SequentialKernelTest.Look(samples: count, pairing: "", distance: $0)
                     }
             }
-            outcome = test.outcome(of: Array(looks.prefix(1)), against: Array(looks.dropFirst()))
+            outcome = test.outcome(
+                of: Array(interimResults.prefix(1)), against: Array(interimResults.dropFirst()))
         }
         return outcome
     }

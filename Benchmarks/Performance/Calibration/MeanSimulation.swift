@@ -3,6 +3,9 @@ import Foundation
 import Statistics
 
 /// Simulates the coverage of the intervals of means, rates and paired differences, and the false positives of the paired test.
+///
+/// A *population* is a distribution of scores whose mean is known. Many test sets are drawn from it. The *coverage* is the
+/// percentage of them whose 95 % interval contains that mean. A *false positive* is p < 0.05 for two models that are equal.
 struct MeanSimulation {
     let simulation: Simulation
     let real: [RealScores]
@@ -61,10 +64,10 @@ struct MeanSimulation {
             printRow(population.name) { falsePositives(differences(population, factor: 1), size: $0) }
         }
         guard !real.isEmpty else { return }
-        // Two models that are the same: which score of a pair belongs to which is left to chance.
-        let swapped = real.flatMap(\.differences)
+        // Make two equal models from the real scores, by giving each real difference a random sign.
+        let realDifferences = real.flatMap(\.differences)
         let equalModels = Population(name: "real scores", mean: 0) { draws in
-            [swapped[draws.random.index(below: swapped.count)] * (2 * draws.success(0.5) - 1)]
+            [realDifferences[draws.random.index(below: realDifferences.count)] * (2 * draws.success(0.5) - 1)]
         }
         printRow(equalModels.name) { falsePositives(equalModels, size: $0) }
     }

@@ -2,7 +2,11 @@ import Foundation
 import Reports
 import Statistics
 
-/// Builds whole first pages from simulated scores, and counts their false claims and how often a finding states a real effect.
+/// Measures how often the first page of a report is wrong about simulated scores.
+///
+/// A *claim* is a statement on that page, such as "A is better than B in metric 0". For each design of an experiment, two kinds
+/// of pages are built. On the first, all variants are equal, so any claim of a difference is false. On the second, one variant is
+/// better in one metric, and the page should say so.
 struct PageSimulation {
     let simulation: Simulation
 
@@ -83,7 +87,7 @@ struct PageSimulation {
         let perCategory = Self.samples / Self.categories
         let names = (0..<Self.samples).map { "s\($0)" }
         let categories = (0..<Self.categories).map { "c\($0)" }
-        let ease = names.map { _ in 0.5 + 0.02 * draws.normal() }
+        let sampleMeans = names.map { _ in 0.5 + 0.02 * draws.normal() }
 
         var scores: [ReportContent.Score] = []
         for variant in variants {
@@ -91,14 +95,14 @@ struct PageSimulation {
             let shared = errors(kind, &draws)
             for (position, metric) in Self.metrics.enumerated() {
                 let gain = variant.id == winner && position == 0 ? 1.0 : 0
-                for (sample, own) in errors(kind, &draws).enumerated() {
-                    var error = (own + shared[sample]) / sqrt(2)
+                for (sample, independent) in errors(kind, &draws).enumerated() {
+                    var error = (independent + shared[sample]) / sqrt(2)
                     if kind == .skewed { error = -exp(error) / sqrt(M_E * (M_E - 1)) }
                     let video = ReportContent.VideoKey(
                         sample: names[sample], category: categories[sample / perCategory],
                         variantID: variant.id)
                     let change: Double = Self.deviation * (gain + error / sqrt(2))
-                    scores.append(.init(video: video, metric: metric.id, value: ease[sample] + change))
+                    scores.append(.init(video: video, metric: metric.id, value: sampleMeans[sample] + change))
                 }
             }
         }
@@ -121,9 +125,9 @@ struct PageSimulation {
 
     /// Returns a standard normal error for each sample.
     private func errors(_ kind: Scores, _ draws: inout Draws) -> [Double] {
-        let own = (0..<Self.samples).map { _ in draws.normal() }
-        guard kind == .grouped else { return own }
+        let independent = (0..<Self.samples).map { _ in draws.normal() }
+        guard kind == .grouped else { return independent }
         let groups = (0..<Self.samples / Self.groupSize).map { _ in draws.normal() }
-        return own.indices.map { (own[$0] + groups[$0 / Self.groupSize]) / sqrt(2) }
+        return independent.indices.map { (independent[$0] + groups[$0 / Self.groupSize]) / sqrt(2) }
     }
 }

@@ -3,8 +3,12 @@ import Statistics
 
 /// The error rate of `--until-decided`, and the share of the samples that it uses.
 ///
-/// Samples are drawn with replacement, so the mean difference of a population is the truth. Each population is also moved to
-/// the two truths at which false verdicts are most likely: no difference, and just beyond the margin.
+/// That option stops generating videos once a sequential test gives a *verdict*: a model is better than the baseline, worse, or
+/// equivalent. Equivalent means that the difference is within the *margin*, here 1 % of the baseline's mean.
+///
+/// Test sets are drawn with replacement from the scores of two models, so the true difference is the mean difference of those
+/// scores. The scores are also shifted to the two true differences at which false verdicts are most likely: zero, and just
+/// beyond the margin.
 struct StoppingSimulation {
     let simulation: Simulation
     let real: [RealScores]

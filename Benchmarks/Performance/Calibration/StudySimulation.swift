@@ -2,6 +2,9 @@ import Foundation
 import Statistics
 
 /// Simulates the coverage of the intervals of human evaluations, in which every rater judges every sample.
+///
+/// The *coverage* is the percentage of simulated studies whose 95 % interval contains the true value. Each row of the table is
+/// one statistic, and each column one number of raters and samples.
 struct StudySimulation {
     let simulation: Simulation
 
@@ -74,10 +77,10 @@ struct StudySimulation {
     private func resampledMean(_ answers: [[Double]]) -> PigeonholeBootstrap.Resampled {
         bootstrap.resampled(raters: answers[0].count, samples: answers.count) { raters, samples in
             var sum = 0.0
-            for (own, weight) in zip(answers, samples) where weight > 0 {
+            for (sampleAnswers, weight) in zip(answers, samples) where weight > 0 {
                 var rater = 0
-                while rater < own.count {
-                    sum += weight * raters[rater] * own[rater]
+                while rater < sampleAnswers.count {
+                    sum += weight * raters[rater] * sampleAnswers[rater]
                     rater += 1
                 }
             }
@@ -86,17 +89,18 @@ struct StudySimulation {
     }
 
     private func alpha(_ design: Design, _ draws: inout Draws) -> KrippendorffAlpha {
-        let ratings = answers(design, raters: 0, samples: 1, &draws).map { own in
-            [own.map { min(5, max(1, (3 + $0).rounded())) }]
+        let ratings = answers(design, raters: 0, samples: 1, &draws).map { sampleAnswers in
+            [sampleAnswers.map { min(5, max(1, (3 + $0).rounded())) }]
         }
         return KrippendorffAlpha(ratings, scale: .interval)
     }
 
-    /// Two videos of each sample, whose deviations from the sample's mean mirror each other.
+    /// Returns the interval of Spearman's ρ between people and a metric. Each sample has two videos, which deviate from the
+    /// sample's mean by +x and −x.
     private func spearman(samples: Int, correlation: Double, _ draws: inout Draws) -> Interval? {
         let people = (0..<samples).map { _ in draws.normal() }
-        let own = (1 - correlation * correlation).squareRoot()
-        let metric = people.map { correlation * $0 + own * draws.normal() }
+        let noiseWeight = (1 - correlation * correlation).squareRoot()
+        let metric = people.map { correlation * $0 + noiseWeight * draws.normal() }
         let resampled = bootstrap.resampled(raters: 0, samples: samples) { _, weights in
             let drawn = weights.indices.flatMap { repeatElement($0, count: Int(weights[$0])) }
             let one = drawn.flatMap { [people[$0], -people[$0]] }
