@@ -83,7 +83,7 @@ extension PlanOption {
         PlanOption(
             "protocol", .choice(RunConfiguration.protocolNames), .common, value: "name",
             help:
-                "common scores all models on the moments and the picture that they share. consisti2v-256 converts finished "
+                "common scores all models at the times and on the picture that they share. consisti2v-256 converts finished "
                 + "videos to 16 frames of 256×256, as the paper does."
         ) { value, run in run.comparison = value.text },
         PlanOption(
