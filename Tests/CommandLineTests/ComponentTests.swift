@@ -91,6 +91,14 @@ struct RetrainedCheckpointTests {
         #expect(table.contains("S.Cond was switched off at inference in “Flat”,"))
     }
 
+    @Test func aTrainingsSettingsDoNotMakeItARetrainedAblation() throws {
+        try clips.run("ablate clips --generator-weights full/final_checkpoint \(options)")
+        let fromTraining = "SELECT DISTINCT setting FROM variant_settings WHERE origin = 'checkpoint'"
+        #expect(try clips.column(fromTraining, in: "out").contains("noise"))
+        let table = try clips.run("report out --table ablation").output
+        #expect(table.contains("switched off at inference, without retraining"))
+    }
+
     @Test func theTrainingsSettingsApplyUnlessOptionsAreGiven() throws {
         try train("short", ["n_frames": 3], noise: "pyoco_progressive")
         let command =

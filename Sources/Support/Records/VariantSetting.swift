@@ -17,7 +17,7 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         case name
         /// The overrides that Hydra wrote beside the videos.
         case hydra
-        /// A component that the checkpoint was trained without.
+        /// The checkpoint's training: a setting that it was trained with, or a component that it was trained without.
         case checkpoint
 
         /// Whether the value describes finished videos, instead of having been given to a generator.

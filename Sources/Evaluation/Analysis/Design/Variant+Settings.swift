@@ -53,7 +53,11 @@ extension Variant {
     var isFullModel: Bool { hasComponents && removedComponents.isEmpty }
 
     /// The components that its checkpoint was trained without.
-    package var trainedWithout: [String] { (settings ?? []).filter { $0.origin == .checkpoint }.map(\.name) }
+    package var trainedWithout: [String] {
+        let componentNames = components.map(\.name)
+        return (settings ?? []).filter { $0.origin == .checkpoint }.map(\.name).filter(
+            componentNames.contains)
+    }
 
     /// The kinds of conditioning that ConsistI2V ran without, in weights that were trained with them.
     package var removedAtInference: [String] {
