@@ -16,8 +16,8 @@ package final class ONNXRuntime: @unchecked Sendable {
     package static let variable = "I2VBENCH_ONNXRUNTIME"
     /// Where the library is expected if it is neither named nor found by the loader.
     package static let folder = "~/.local/share/i2vbench/onnxruntime"
-    /// What installs the library, with all that it needs for a GPU. An old Python would get a version that is too old; none
-    /// of them runs it.
+    /// The command that installs the library with all that it needs for a GPU. It asks for the build for Python 3.12, because
+    /// pip would otherwise pick an outdated release on an old Python. Only the shared library is used, so any Python will do.
     package static let installation = "\(pip) 'onnxruntime-gpu[cuda,cudnn]'"
     /// The oldest version whose CUDA provider runs all networks. It is built for CUDA 12, which older drivers need.
     package static let oldestForCUDA = "1.26.0"
@@ -34,7 +34,8 @@ package final class ONNXRuntime: @unchecked Sendable {
     init(environment: [String: String]) throws {
         // It would report its use to its maker.
         setenv("ORT_DISABLE_TELEMETRY", "1", 0)
-        var (found, refused): (OpaquePointer?, AcceleratorError?) = (nil, nil)
+        var found: OpaquePointer?
+        var refused: AcceleratorError?
         for candidate in Self.candidates(environment) {
             // The loader may find one for processors only or an old one, which must not hide one for GPUs.
             if let found, Self.providers(of: found).contains(Self.cuda),
@@ -96,9 +97,9 @@ package final class ONNXRuntime: @unchecked Sendable {
         }
         for folder in ["\(path)/onnxruntime/capi", "\(path)/lib", path] {
             let files = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-            if let name = files.filter({ $0.hasPrefix("libonnxruntime.so") }).max() {
-                return "\(folder)/\(name)"
-            }
+            let libraries = files.filter { $0.hasPrefix("libonnxruntime.so") }
+            let newest = libraries.max { $0.compare($1, options: .numeric) == .orderedAscending }
+            if let newest { return "\(folder)/\(newest)" }
         }
         return "\(path)/libonnxruntime.so.1"
     }
@@ -163,46 +164,6 @@ package final class ONNXRuntime: @unchecked Sendable {
     }
 }
 
-/// What a shared library says of itself.
-enum SharedLibrary {
-    /// The names of the libraries that a 64-bit ELF file needs, in its order; none for anything else.
-    static func needs(of path: String) -> [String] {
-        guard let file = try? Data(contentsOf: URL(fileURLWithPath: path), options: .alwaysMapped) else {
-            return []
-        }
-        func number(_ offset: Int, _ width: Int) -> Int {
-            guard offset >= 0, offset <= file.count - width else { return 0 }
-            return (0..<width).reduce(0) {
-                $0 | Int(truncatingIfNeeded: UInt64(file[offset + $1]) << (8 * $1))
-            }
-        }
-        guard file.starts(with: [0x7F, 0x45, 0x4C, 0x46, 2, 1]) else { return [] }
-        let segments = (0..<number(56, 2)).map { index in
-            let start = number(32, 8) + index * number(54, 2)
-            return (
-                kind: number(start, 4), offset: number(start + 8, 8), address: number(start + 16, 8),
-                size: number(start + 32, 8)
-            )
-        }
-        // Of the dynamic section, entries 1 are names in the table that entry 5 places in memory.
-        guard let dynamic = segments.first(where: { $0.kind == 2 }), dynamic.size <= file.count else {
-            return []
-        }
-        let entries = stride(from: dynamic.offset, to: dynamic.offset + dynamic.size, by: 16).map {
-            (tag: number($0, 8), value: number($0 + 8, 8))
-        }
-        guard let table = entries.first(where: { $0.tag == 5 })?.value,
-            let holder = segments.first(where: {
-                $0.kind == 1 && $0.address <= table && table < $0.address + $0.size
-            })
-        else { return [] }
-        return entries.filter { $0.tag == 1 }.map { entry in
-            let start = min(max(table - holder.address + holder.offset + entry.value, 0), file.count)
-            return String(decoding: file[start...].prefix(256).prefix { $0 != 0 }, as: UTF8.self)
-        }
-    }
-}
-
 /// Why a device cannot be used.
 package enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
     case unknownDevice(found: String)
@@ -250,10 +211,12 @@ package enum AcceleratorError: UserFacingError, DeviceFailure, Hashable {
             "The NVIDIA driver reports no GPU. Check `nvidia-smi` and CUDA_VISIBLE_DEVICES; in a job or container, "
                 + "request a GPU."
         case .noDriver: "This machine has no NVIDIA driver (libcuda.so.1 was not found)."
+        case .noDevice(let index, 0):
+            "cuda:\(index): this machine has 0 NVIDIA GPUs that can be used. Choose another machine, or check CUDA_VISIBLE_DEVICES."
+        case .noDevice(let index, 1):
+            "cuda:\(index): this machine has 1 NVIDIA GPU that can be used. Choose cuda:0."
         case .noDevice(let index, let count):
-            "cuda:\(index): this machine has \(count) NVIDIA GPU\(count == 1 ? "" : "s") that can be used. Choose "
-                + (count > 0
-                    ? "cuda:0 to cuda:\(count - 1)." : "another machine, or check CUDA_VISIBLE_DEVICES.")
+            "cuda:\(index): this machine has \(count) NVIDIA GPUs that can be used. Choose cuda:0 to cuda:\(count - 1)."
         case .missing(let library, let reason):
             "The GPU needs \(library), which does not open (\(reason)). Install it: \(GPUModel.installation)"
         case .refused(let device, _) where isOutOfMemory:

@@ -113,6 +113,12 @@ import Testing
         #expect(try libraries.error("cuda:3").contains("cuda:3: this machine has 1 NVIDIA GPU"))
     }
 
+    @Test func theNewestLibraryOfAFolderIsOpened() throws {
+        let libraries = Libraries()
+        for version in ["1.9.0", "1.26.0"] { try libraries.add("libonnxruntime.so.\(version)") }
+        #expect(try libraries.error().contains("libonnxruntime.so.1.26.0"))
+    }
+
     @Test(arguments: [
         (89, 13000, "'onnxruntime-gpu[cuda,cudnn]', or"), (89, 12040, "==1.26.0', or"),
         (100, 13000, "==1.26.0', or"),
