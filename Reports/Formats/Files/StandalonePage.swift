@@ -22,7 +22,7 @@ package struct StandalonePage {
             let bytes = try contents(path)
             let hash = SHA256.hex(of: bytes).prefix(Self.hashLength)
             let stem = "\(pictures.count + 1)-\(path.fileName.withoutEnding)"
-            let copy = "\(name)-assets/\(stem)-\(hash)\(path.suffix(4))"
+            let copy = "\(name)-assets/\(stem)-\(hash).\((path as NSString).pathExtension)"
             pictures.append(ExcerptFiles.File(path: copy, bytes: bytes))
             self.document.blocks[index] = .figure(path: copy, alternative: alternative, caption: caption)
         }

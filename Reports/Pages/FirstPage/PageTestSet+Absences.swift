@@ -153,9 +153,9 @@ extension PageTestSet {
         if questions.isEmpty {
             text = "The tested pairs are equivalent, but not every pair was tested"
         } else if equivalent.isEmpty {
-            text += ", but none is ruled out"
+            text += ", but there may be one that matters"
         } else {
-            text += ", but one in \(names(questions.map(\.metric))) is not ruled out"
+            text += ", but there may be one that matters in \(names(questions.map(\.metric)))"
         }
         let isChoiceOfModel = factor.kind == .model && !isBlock
         let title =

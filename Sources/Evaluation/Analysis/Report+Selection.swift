@@ -119,6 +119,7 @@ extension Report {
         }
         guard part.testSet.categories.count < content.testSet.categories.count else { return self }
         part.chosenCategories = part.testSet.categories.map(\.name)
+        // The factors of the whole report are kept, instead of being guessed again from the subset.
         part.hasRecordedFactors = true
 
         part.scores.removeAll { !names.contains($0.video.category) }

@@ -88,7 +88,8 @@ package struct WeightImport {
                     if isCancelled() { throw CancellationError() }
                     try partial.write(piece)
                 }
-                let check = ContentCheck(file: place.file, etag: place.hub?.etag, noted: (entry.sha256, ""))
+                let inManifest = (sha256: entry.sha256, when: "")
+                let check = ContentCheck(file: place.file, etag: place.hub?.etag, noted: inManifest)
                 let isPublished = try check.compareHashes(
                     partial.path, sha256: SHA256.hex(ofFile: partial.path))
                 if !isPublished { try check.checkFormat(partial.path) }
@@ -97,7 +98,7 @@ package struct WeightImport {
         } catch let damage as Damage {
             throw DownloadError.bundle(
                 path: reader.path, expected: "\(entry.path) with \(damage.expected)", found: damage.found,
-                advice: "Nothing was imported; copy the archive again.")
+                advice: "Copy the archive again, and repeat the command.")
         }
         let receipt = DownloadReceipt(sha256: entry.sha256, size: entry.size, source: entry.source)
         return FetchedFile(

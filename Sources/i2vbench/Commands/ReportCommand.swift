@@ -9,7 +9,7 @@ struct ReportCommand: ShortHelpCommand {
     static let configuration = CommandConfiguration(
         commandName: "report", abstract: "Save a report as one page, print a table, or combine experiments.",
         discussion: """
-            --out FILE.md writes the first page and its pictures, ready to commit. The endings .tex, .csv, .json, .html and \
+            --out FILE.md writes the first page and its pictures, ready to commit. The extensions .tex, .csv, .json, .html and \
             .xlsx choose other formats. --out FOLDER writes all formats.
 
             The folder of a sweep gets the report of each test set and one for all. Several experiments over the same samples are combined into one report. Those on different test sets, such \
@@ -46,7 +46,7 @@ struct ReportCommand: ShortHelpCommand {
     @Option(
         help: .value(
             "path",
-            "A file, whose ending chooses the format, or a folder (default: the results folder; for an earlier experiment, one in its history/)."
+            "A file, whose extension chooses the format, or a folder (default: the results folder; for an earlier experiment, one in its history/)."
         ))
     var out: String?
 
@@ -88,11 +88,11 @@ struct ReportCommand: ShortHelpCommand {
 
         guard let out, let format = outputFile?.format else { return }
         try require(
-            !bundle, "--bundle writes a folder, but \(out) is the name of a file. Leave out its ending.")
+            !bundle, "--bundle writes a folder, but \(out) is the name of a file. Leave out its extension.")
         let asked = ScoreOptions.list(formats).map { $0 == "tables" ? "csv" : $0 }
         try require(
             asked == ["all"] || asked == [format.rawValue],
-            "--formats \(formats) does not fit \(out), whose ending chooses the format. Remove --formats, or name a folder."
+            "--formats \(formats) does not fit \(out), whose extension chooses the format. Remove --formats, or name a folder."
         )
     }
 

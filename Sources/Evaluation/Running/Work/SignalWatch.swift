@@ -2,16 +2,16 @@ import Dispatch
 import Foundation
 import StoredWork
 
-/// Turns SIGINT, SIGTERM and SIGHUP (a closed terminal) into an ``Interruption``. A second Ctrl-C ends the process
-/// immediately. Further signals of the other kinds do not: Slurm and job scripts each send their own, and the backup is still
-/// to come.
+/// Turns SIGINT, SIGTERM and SIGHUP (a closed terminal) into an ``Interruption``. Ctrl-C after any of them ends the process
+/// immediately. A further SIGTERM or SIGHUP does not, because Slurm and job scripts each send their own, and the database has
+/// yet to be backed up.
 package final class SignalWatch {
     private let sources: [any DispatchSourceSignal]
     private let numbers: [Int32]
 
     /// - Parameter announce: called, on some thread, at the first signal.
     package init(_ interruption: Interruption, announce: @escaping @Sendable () -> Void) {
-        // `nohup` has SIGHUP ignored.
+        // `signal` returns the previous handler, which is nil by default. Under `nohup`, SIGHUP is ignored and stays so.
         let hasTerminal = signal(SIGHUP, SIG_IGN) == nil
         numbers = [SIGINT, SIGTERM] + (hasTerminal ? [SIGHUP] : [])
         sources = numbers.map { number in
