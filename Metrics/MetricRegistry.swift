@@ -97,9 +97,10 @@ package enum MetricRegistry {
         if let group = groups.first(where: { $0.key == id }) { return group.value }
         if id == "all" { return known.filter { !Self.special.contains($0) } }
         let family = known.filter { $0.hasPrefix(id + "_") || $0.hasPrefix(id + "@") }
-        // A prefix stands for the leaderboard's further metrics only if it stands for no others.
+        // A prefix selects the metrics that exist only for the leaderboard only if it matches no other metric.
         let usual = family.filter { !leaderboardOnly.contains($0) }
-        guard family.isEmpty else { return usual.isEmpty ? family.filter { !LongVariant.isLong($0) } : usual }
+        if !usual.isEmpty { return usual }
+        if !family.isEmpty { return family.filter { !LongVariant.isLong($0) } }
         let spelling = Spelling(name)
         return shortNames[spelling]
             ?? all.map(\.descriptor).filter { Spelling($0.title) == spelling || Spelling($0.id) == spelling }

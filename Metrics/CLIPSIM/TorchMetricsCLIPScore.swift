@@ -38,10 +38,13 @@ package struct TorchMetricsCLIPScore: SetMetric {
         var value = SetValue(
             value: score(of: Array(sums.indices)), videos: set.count,
             vectors: sums.reduce(0) { $0 + $1.frames })
+        // The standard error comes from a jackknife, which computes the score again without each block of samples.
         let blocks = SampleBlocks(set.sampleGroups)
         let values = try blocks.flatMap { blocks in
-            try blocks.values(value.value) { omitted in
-                score(of: blocks.remaining(without: omitted).flatMap { blocks.videos[0][$0] })
+            // There is no reference set, so `blocks.videos` has a single entry.
+            let videosByBlock = blocks.videos[0]
+            return try blocks.values(value.value) { omitted in
+                score(of: blocks.remaining(without: omitted).flatMap { block in videosByBlock[block] })
             }
         }
         value.estimateError(from: values, over: blocks)

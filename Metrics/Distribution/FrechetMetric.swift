@@ -1,9 +1,16 @@
 import Statistics
 import Tensor
 
-/// A Fréchet distance between features of videos and of a reference set: their means and covariances are all that it needs.
+/// A Fréchet distance, such as FID or FVD, between the features of generated videos and those of a reference set.
+///
+/// An evaluation has three steps:
+/// 1. It fits a Gaussian (mean and covariance) to each set, and computes the distance between the two.
+/// 2. It estimates the standard error with a jackknife: the samples are divided into blocks, and the distance is computed again
+///    without each block, and without each pair of neighbouring blocks.
+/// 3. Small sets give too large a distance. It therefore computes the distance of subsets of several sizes, and extrapolates
+///    to infinitely many samples.
 package protocol FrechetMetric: SetMetric {
-    /// Of the covariances.
+    /// Whether the covariances are divided by N or by N − 1.
     var divisor: CovarianceDivisor { get }
 }
 
@@ -12,59 +19,79 @@ extension FrechetMetric {
         switch reference {
         case nil: throw MetricError.missingInput(sample: set.name, input: .referenceSet)
         case .statistics(let statistics): return try value(of: set, against: statistics)
-        case .videos(let videos):
-            let sets = try Parallel.map(2) {
-                try FittedSet(SetFeatures([videos, set][$0], descriptor.features[0]), divisor: divisor)
+        case .videos(let referenceVideos):
+            let sets = [referenceVideos, set]
+            let fitted = try Parallel.map(sets.count) { index in
+                try FittedSet(SetFeatures(sets[index], descriptor.features[0]), divisor: divisor)
             }
-            return try value(of: sets[1], against: sets[0].whole, sets[0])
+            let referenceSet = fitted[0]
+            let generated = fitted[1]
+            return try value(of: generated, against: referenceSet.whole, referenceSet: referenceSet)
         }
     }
 
     func value(of set: SetFeatures, against reference: FittedGaussian) throws -> SetValue {
-        try value(of: FittedSet(set, divisor: divisor), against: reference, nil)
+        try value(of: FittedSet(set, divisor: divisor), against: reference, referenceSet: nil)
     }
 
-    /// - Parameter videos: the set that `reference` was fitted to, where it is known.
-    private func value(of ours: FittedSet, against reference: FittedGaussian, _ videos: FittedSet?) throws
+    /// - Parameter referenceSet: the set that `reference` was fitted to; nil if only its precomputed statistics are known.
+    private func value(of generated: FittedSet, against reference: FittedGaussian, referenceSet: FittedSet?)
+        throws
         -> SetValue
     {
-        let set = ours.features
-        try set.checkInterruption()
-        let distance = try FrechetDistance(ours.whole, reference)
+        let features = generated.features
+        let videoCount = features.units.count
+        try features.checkInterruption()
+        let distance = try FrechetDistance(generated.whole, reference)
         var value = SetValue(
-            value: distance.value, videos: set.units.count, vectors: ours.whole.count ?? set.units.count)
-        value.referenceVideos = videos?.features.units.count
+            value: distance.value, videos: videoCount, vectors: generated.whole.count ?? videoCount)
+        value.referenceVideos = referenceSet?.features.units.count
         value.referenceVectors = reference.count
         value.warn(distance.warnings)
-        value.unpairedKernel = try videos.flatMap { try set.unpairedDistance(to: $0.features) }
-        guard let blocks = set.blocks(against: videos?.features) else {
+        value.unpairedKernel = try referenceSet.flatMap { try features.unpairedDistance(to: $0.features) }
+        guard let blocks = features.blocks(against: referenceSet?.features) else {
+            // There are too few samples for a jackknife.
             value.estimateError(from: nil, over: nil)
             return value
         }
-        let sets = [ours] + [videos].compactMap(\.self)
-        @Sendable func between(_ parts: [FittedSet.Part]) throws -> Double {
-            try set.checkInterruption()
-            let other = parts.count > 1 ? try parts[1].fitted(divisor) : reference
-            return try parts[0].distance(to: other, divisor)
+
+        // The generated set, then the reference set if its videos are known. `blocks.videos` has the same order.
+        let sets = [generated] + [referenceSet].compactMap(\.self)
+        /// Takes one subset of each of `sets`. Precomputed statistics have no subsets, so they are always used whole.
+        @Sendable func distanceBetween(_ subsets: [FittedSet.Subset]) throws -> Double {
+            try features.checkInterruption()
+            let referenceFit = subsets.count > 1 ? try subsets[1].fitted(divisor) : reference
+            return try subsets[0].distance(to: referenceFit, divisor)
         }
-        let values = try blocks.values(distance.value) { block in
-            try zip(sets, blocks.videos).map { try $0.block(block, of: $1) }
-        } without: { omitted in
-            try between(
-                sets.indices.map { side in
-                    try sets[side].part(without: omitted.map { $0[side] }, of: blocks.videos[side])
-                })
+        // The first closure prepares one block, in each of `sets`. The second receives one or two blocks that were prepared in
+        // this way, and returns the distance without them.
+        let jackknifeValues = try blocks.values(distance.value) { blockIndex in
+            try zip(sets, blocks.videos).map { set, videosByBlock in
+                try set.block(blockIndex, of: videosByBlock)
+            }
+        } without: { omittedBlocks in
+            let remainders = try sets.indices.map { setIndex in
+                let omitted = omittedBlocks.map { blockOfEachSet in blockOfEachSet[setIndex] }
+                return try sets[setIndex].subset(without: omitted, of: blocks.videos[setIndex])
+            }
+            return try distanceBetween(remainders)
         }
-        value.estimateError(from: values, over: blocks)
-        // In smaller sets the bias falls more slowly than 1/N, and both estimates would keep much of it.
-        let canBeCorrected = blocks.samples >= 2 * set.columns
-        // Of a set that is not held, every subset is another pass over the cache and another eigenproblem.
-        let isHeld = sets.allSatisfy { $0.features.matrix != nil }
-        let sizes = isHeld ? SizeExtrapolation() : SizeExtrapolation(divisions: [1, 2, 3, 4], shuffles: 1)
-        let curve =
-            isHeld || canBeCorrected
-            ? try blocks.curve(sizes) { kept in try between(zip(sets, kept).map { try $0.part(videos: $1) }) }
-            : nil
+        value.estimateError(from: jackknifeValues, over: blocks)
+
+        // The jackknife's bias correction and the extrapolation both assume that the bias is proportional to 1/N. With fewer than
+        // two samples per feature dimension it falls more slowly, and the corrected distances would still be much too large.
+        let canBeCorrected = blocks.samples >= 2 * features.columns
+        // If a set is too large for memory, each subset needs another pass over the feature cache. Fewer subsets are then used.
+        let isInMemory = sets.allSatisfy { $0.features.matrix != nil }
+        let sizes =
+            isInMemory ? SizeExtrapolation() : SizeExtrapolation(divisions: [1, 2, 3, 4], shuffles: 1)
+        var curve: ExtrapolationCurve?
+        if isInMemory || canBeCorrected {
+            curve = try blocks.curve(sizes) { keptVideosOfEachSet in
+                try distanceBetween(
+                    zip(sets, keptVideosOfEachSet).map { set, videos in try set.subset(videos: videos) })
+            }
+        }
         value.points =
             curve?.points.map { .init(count: $0.units, value: $0.value, spread: $0.standardDeviation) } ?? []
         guard canBeCorrected else {
@@ -72,6 +99,7 @@ extension FrechetMetric {
             return value
         }
         value.correctDistance()
+        // The curve is fitted with a line over 1/N, so its intercept is the distance of infinitely many samples.
         if let fit = curve?.fit {
             if fit.intercept >= 0 {
                 value.limit = fit.intercept
@@ -84,10 +112,13 @@ extension FrechetMetric {
     }
 }
 
-/// A set with its normal distribution, from which those of its parts are derived.
+/// The features of a set with the Gaussian that fits them. It also provides the subsets for the jackknife and the extrapolation.
+///
+/// The features are a matrix with one row per vector and one column per dimension; `features.units` has the rows of each video.
+/// "Moments" are the count, mean and scatter matrix of some vectors. Those of a block can be subtracted from those of the set.
 private struct FittedSet: Sendable {
-    /// Some of the vectors. Fewer vectors than dimensions are faster to fit than their moments.
-    enum Part {
+    /// Some videos of the set. With fewer vectors than dimensions, a Gaussian is fitted faster from the vectors themselves.
+    enum Subset {
         case vectors(FeatureMatrix)
         case moments(FeatureMoments)
 
@@ -109,7 +140,7 @@ private struct FittedSet: Sendable {
     /// A block that a jackknife leaves out.
     struct Block {
         var index: Int
-        /// nil if the rest is fitted from its vectors, and for a block without videos.
+        /// nil if they will not be subtracted (see `subtractsMoments`), and for a block without videos.
         var moments: FeatureMoments?
     }
 
@@ -119,38 +150,43 @@ private struct FittedSet: Sendable {
     private let moments: FeatureMoments?
 
     init(_ features: SetFeatures, divisor: CovarianceDivisor) throws {
-        let all = try Self.part(videos: Array(features.units.indices), of: features)
+        let all = try Self.subset(videos: Array(features.units.indices), of: features)
         self.features = features
         whole = try all.fitted(divisor)
         moments = if case .moments(let moments) = all { moments } else { nil }
     }
 
-    func part(videos: [Int]) throws -> Part {
+    func subset(videos: [Int]) throws -> Subset {
         if let moments, videos.count == features.units.count { return .moments(moments) }
-        return try Self.part(videos: videos, of: features)
+        return try Self.subset(videos: videos, of: features)
     }
 
-    /// - Parameter blocks: the videos of each block, and last those in no block.
+    /// - Parameter blocks: the videos of each block. A last entry has the videos that are in no block.
     func block(_ index: Int, of blocks: [[Int]]) throws -> Block {
-        guard subtracts(blocks), !blocks[index].isEmpty else { return Block(index: index) }
+        guard subtractsMoments(blocks), !blocks[index].isEmpty else { return Block(index: index) }
         return Block(index: index, moments: try Self.moments(of: blocks[index], in: features))
     }
 
-    func part(without omitted: [Block], of blocks: [[Int]]) throws -> Part {
-        guard let moments, subtracts(blocks) else {
+    func subset(without omitted: [Block], of blocks: [[Int]]) throws -> Subset {
+        guard let moments, subtractsMoments(blocks) else {
             let kept = blocks.indices.filter { !omitted.map(\.index).contains($0) }
-            return try part(videos: kept.flatMap { blocks[$0] })
+            return try subset(videos: kept.flatMap { blocks[$0] })
         }
         return .moments(try omitted.compactMap(\.moments).reduce(moments) { try $0.removing($1) })
     }
 
-    /// Whether the moments of blocks are subtracted from those of the set: unless fewer vectors than dimensions may remain.
-    private func subtracts(_ blocks: [[Int]]) -> Bool {
-        let largest = blocks.dropLast().map { $0.reduce(0) { $0 + features.units[$1].count } }.max() ?? 0
-        return features.matrix == nil || features.rows - 2 * largest >= features.columns
+    /// Whether a subset without some blocks is computed by subtracting their moments from those of the whole set. If fewer
+    /// vectors than dimensions may remain, and they are in memory, the subset is fitted from the remaining vectors instead.
+    private func subtractsMoments(_ blocks: [[Int]]) -> Bool {
+        let rowsPerBlock = blocks.dropLast().map { videos in
+            videos.reduce(0) { $0 + features.units[$1].count }
+        }
+        // The jackknife leaves out at most two blocks at a time.
+        let fewestRemainingRows = features.rows - 2 * (rowsPerBlock.max() ?? 0)
+        return features.matrix == nil || fewestRemainingRows >= features.columns
     }
 
-    private static func part(videos: [Int], of features: SetFeatures) throws -> Part {
+    private static func subset(videos: [Int], of features: SetFeatures) throws -> Subset {
         let rows = videos.flatMap { features.units[$0] }
         if let matrix = features.matrix, rows.count < max(2, features.columns) {
             return .vectors(matrix.selecting(rows))

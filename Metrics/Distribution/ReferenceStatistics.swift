@@ -70,7 +70,7 @@ package struct ReferenceStatistics: Sendable, Equatable {
         (self.divisor, self.origin) = (divisor, origin)
     }
 
-    /// Of a set that was gathered here; N is taken from it.
+    /// Creates the statistics from the moments of a set, which also give the number of vectors.
     ///
     /// - Throws: `StatisticsError` for fewer than two vectors, or weighted ones with N − 1.
     package init(_ moments: FeatureMoments, divisor: CovarianceDivisor, origin: Origin) throws {
@@ -109,7 +109,8 @@ extension ReferenceStatistics {
         /// D.
         package var dimension: Int
 
-        /// - Parameter origin: what is nil, and how many vectors and videos there are, is not compared.
+        /// - Parameter origin: the expected properties. Those that are nil are not compared, nor are the numbers of vectors and
+        ///   videos.
         package init(origin: Origin, dimension: Int) { (self.origin, self.dimension) = (origin, dimension) }
 
         package var description: String { origin.description(dimension: dimension) }
@@ -139,7 +140,10 @@ extension ReferenceStatistics {
     /// - Throws: `MetricError.mismatchedStatistics` naming everything that is known on both sides and differs.
     package func check(against expectation: Expectation) throws {
         let differences = zip(expectation.origin.compared, origin.compared)
-            .filter { $0.text != nil && $1.text != nil && $0.text != $1.text }.map(\.0.name)
+            .filter { expected, stated in
+                expected.text != nil && stated.text != nil && expected.text != stated.text
+            }
+            .map { expected, _ in expected.name }
         let length = dimension == expectation.dimension ? [] : ["vector length"]
         guard differences.isEmpty, length.isEmpty else {
             throw MetricError.mismatchedStatistics(
@@ -150,13 +154,14 @@ extension ReferenceStatistics {
 
     /// Expected properties that the file does not state, for a warning.
     package func unstated(of expectation: Expectation) -> [String] {
-        zip(expectation.origin.compared, origin.compared).filter { $0.text != nil && $1.text == nil }
-            .map(\.0.name)
+        zip(expectation.origin.compared, origin.compared)
+            .filter { expected, stated in expected.text != nil && stated.text == nil }
+            .map { expected, _ in expected.name }
     }
 }
 
 extension ReferenceStatistics.Origin {
-    /// What has to agree, by the names that messages call it.
+    /// The properties that have to agree, with their names in messages.
     fileprivate var compared: [(name: String, text: String?)] {
         [
             ("metric", metric), ("network", extractor), ("preprocessing", preprocessing),
@@ -204,11 +209,11 @@ extension FrechetMetric {
 
     /// The distance to the reference whose statistics fit the metric.
     func value(of set: any FeatureSet, against all: [ReferenceStatistics]) throws -> SetValue {
-        let ours = try SetFeatures(set, descriptor.features[0])
+        let features = try SetFeatures(set, descriptor.features[0])
         let expectation = ReferenceStatistics.Expectation(
-            origin: try origin(of: set), dimension: ours.columns)
+            origin: try origin(of: set), dimension: features.columns)
         let statistics = try ReferenceStatistics.matching(all, expectation)
-        var value = try value(of: ours, against: try statistics.gaussian(divisor: divisor))
+        var value = try value(of: features, against: try statistics.gaussian(divisor: divisor))
         value.referenceVideos = statistics.origin.videos
         let unstated = statistics.unstated(of: expectation)
         if !unstated.isEmpty {
@@ -219,7 +224,7 @@ extension FrechetMetric {
         return value
     }
 
-    /// How the statistics of a set came about; what differs between its videos is left out.
+    /// Describes how the statistics of a set are computed. A size or length that differs between its videos stays nil.
     private func origin(of set: any FeatureSet) throws -> ReferenceStatistics.Origin {
         let key = descriptor.features[0]
         let sizes = Set((0..<set.count).map(set.metadata).map { "\($0.width)x\($0.height)" })
@@ -242,13 +247,14 @@ extension ReferenceStatistics {
     ///   that cannot be read. Nothing in the file is executed.
     package static func read(path: String) throws -> [ReferenceStatistics] {
         let file = try Checkpoint.open(path)
-        if file.container != .npz, file.place("raw_mean") != nil { return [try sums(file)] }
-        let found = try file.tensors.map(\.path).compactMap { place -> ReferenceStatistics? in
+        if file.container != .npz, file.tensorDescription(at: "raw_mean") != nil { return [try sums(file)] }
+        let found = try file.tensors.map(\.path).compactMap { tensorPath -> ReferenceStatistics? in
+            // A mean is called `mu` or, in a file with several sets, `fvd@i3d-tats/mu`. Its covariance has the same prefix.
             for (mean, covariance) in [("mu", "sigma"), ("mean", "cov")] {
-                let isWhole = place == mean
-                guard isWhole || place.hasSuffix("/" + mean) else { continue }
-                let prefix = String(place.dropLast(mean.count))
-                guard file.place(prefix + covariance) != nil else { continue }
+                let hasNoPrefix = tensorPath == mean
+                guard hasNoPrefix || tensorPath.hasSuffix("/" + mean) else { continue }
+                let prefix = String(tensorPath.dropLast(mean.count))
+                guard file.tensorDescription(at: prefix + covariance) != nil else { continue }
                 return try moments(file, prefix: prefix, mean: mean, covariance: covariance)
             }
             return nil
@@ -324,24 +330,27 @@ extension ReferenceStatistics {
     private static func arrays(
         _ file: Checkpoint, mean: String, covariance: String
     ) throws -> (mean: [Double], covariance: [Double]) {
-        let shapes = [mean, covariance].map { file.place($0)?.shape ?? [] }
-        guard let order = shapes[0].first, shapes[0] == [order], shapes[1] == [order, order], order > 0,
+        let meanShape = file.tensorDescription(at: mean)?.shape ?? []
+        let covarianceShape = file.tensorDescription(at: covariance)?.shape ?? []
+        guard let order = meanShape.first, meanShape == [order], covarianceShape == [order, order], order > 0,
             order <= largestDimension
         else {
             throw MetricError.unusableStatistics(
                 file: file.path,
                 expected: "\(mean) of shape [D] and \(covariance) of [D, D], D at most \(largestDimension)",
-                found: "\(shapes[0]) and \(shapes[1])")
+                found: "\(meanShape) and \(covarianceShape)")
         }
         return (try file.doubles(mean), try file.doubles(covariance))
     }
 }
 
 extension Checkpoint {
-    fileprivate func place(_ path: String) -> TensorDescription? { tensors.first { $0.path == path } }
+    fileprivate func tensorDescription(at path: String) -> TensorDescription? {
+        tensors.first { $0.path == path }
+    }
 
     fileprivate func doubles(_ path: String) throws -> [Double] {
-        guard let place = place(path), let numbers = try raw(place.name).doubles else {
+        guard let array = tensorDescription(at: path), let numbers = try raw(array.name).doubles else {
             throw MetricError.unusableStatistics(
                 file: self.path, expected: "real numbers in \(path)", found: "complex ones")
         }
@@ -360,7 +369,9 @@ extension Checkpoint {
     /// A whole number, plain or as an array of one.
     fileprivate func count(_ path: String) throws -> Int? {
         if case .integer(let number)? = value(path) { return Int(number) }
-        guard let place = place(path), place.count == 1, place.type.isInteger else { return nil }
-        return try integers(place.name).first.map { Int($0) }
+        guard let array = tensorDescription(at: path), array.count == 1, array.type.isInteger else {
+            return nil
+        }
+        return try integers(array.name).first.map { Int($0) }
     }
 }

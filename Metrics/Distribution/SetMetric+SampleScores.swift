@@ -1,10 +1,11 @@
 import Statistics
 
 extension SetMetric {
-    /// The scores through which the metric is tested: the energy distance for a Fréchet distance, a kernel distance for itself, and
-    /// the logarithm of an Inception Score.
+    /// Returns one score per sample, so that two models can be compared in a paired test although the metric has only one value
+    /// per set. The scores are terms of the energy distance for a Fréchet distance, of the distance itself for a kernel distance,
+    /// and of the logarithm for an Inception Score.
     ///
-    /// - Parameter groups: the group of each sample that is not alone.
+    /// - Parameter groups: the group of each sample that is related to others. Samples without an entry are independent.
     /// - Returns: nil for other metrics, and for a distance unless most samples have a reference video with their name.
     package func sampleScores(
         of set: any FeatureSet, against reference: ReferenceSet?, groups: [String: String]
@@ -12,23 +13,25 @@ extension SetMetric {
         -> SampleScores?
     {
         let key = descriptor.features[0]
-        let ours = set.videosBySample
+        let generatedVideos = set.videosBySample
         if self is InceptionScoreMetric {
-            let samples = ours.keys.sorted()
-            let logits = try set.side(key, videos: samples.compactMap { ours[$0] })
+            let samples = generatedVideos.keys.sorted()
+            let logits = try set.side(key, videos: samples.compactMap { generatedVideos[$0] })
             return try SampleScores(inceptionScoreOf: logits, samples: samples, groups: groups)
         }
 
         let kernel = (self as? KernelDistanceMetric)?.kernel
-        guard kernel != nil || self is any FrechetMetric, case .videos(let real) = reference else {
+        guard kernel != nil || self is any FrechetMetric, case .videos(let referenceSet) = reference else {
             return nil
         }
-        let theirs = real.videosBySample
-        let samples = ours.keys.filter { theirs[$0] != nil }.sorted()
-        guard !samples.isEmpty, 2 * samples.count >= ours.count else { return nil }
+        let referenceVideos = referenceSet.videosBySample
+        let samples = generatedVideos.keys.filter { referenceVideos[$0] != nil }.sorted()
+        let isAtLeastHalfPaired = 2 * samples.count >= generatedVideos.count
+        guard !samples.isEmpty, isAtLeastHalfPaired else { return nil }
         return try SampleScores(
-            distanceOf: set.side(key, videos: samples.compactMap { ours[$0] }),
-            from: real.side(key, videos: samples.compactMap { theirs[$0] }), samples: samples, groups: groups,
+            distanceOf: set.side(key, videos: samples.compactMap { generatedVideos[$0] }),
+            from: referenceSet.side(key, videos: samples.compactMap { referenceVideos[$0] }),
+            samples: samples, groups: groups,
             kernel: kernel)
     }
 }
@@ -42,6 +45,7 @@ extension FeatureSet {
         return videos
     }
 
+    /// The features of one of the two compared sets. `videos` lists the videos of each sample.
     fileprivate func side(_ key: FeatureKey, videos: [[Int]]) throws -> SampleScores.Side {
         let features = try SetFeatures(self, key)
         return SampleScores.Side(features, videos: videos.map { $0.map { features.units[$0] } })

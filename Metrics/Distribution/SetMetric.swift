@@ -43,7 +43,7 @@ package protocol SetMetric: Metric {
 }
 
 extension SetMetric {
-    /// The reference videos, for a metric that means and covariances do not suffice for.
+    /// The reference videos, for a metric that needs more than precomputed means and covariances.
     func videos(of reference: ReferenceSet?, for set: any FeatureSet) throws -> any FeatureSet {
         switch reference {
         case nil: throw MetricError.missingInput(sample: set.name, input: .referenceSet)
@@ -54,28 +54,31 @@ extension SetMetric {
     }
 }
 
-/// What ``SetMetric`` answers; reports have the same value.
+/// The result of a ``SetMetric``. Reports use the same type.
 package typealias SetValue = Statistics.SetValue
 
 /// The features of a set of videos, with the rows of each video: in memory where they fit a fixed amount of it, else
 /// read from the cache video by video, so that memory does not grow with the set.
 package struct SetFeatures: FeatureSource {
-    /// Floats of one set that are held in memory.
+    /// The most floats of one set that are kept in memory: 32 MiB.
     package static let heldElements = 8 << 20
 
+    /// The rows of each video.
     package let units: [Range<Int>]
+    /// The length of a feature vector.
     package let columns: Int
+    /// All vectors; nil if the set is too large to keep in memory.
     let matrix: FeatureMatrix?
     private let videos: any FeatureSet
     private let key: FeatureKey
 
-    /// - Parameter heldElements: a larger set is read whenever it is wanted.
+    /// - Parameter heldElements: a set with more floats is read from the cache each time that it is needed.
     /// - Throws: `StatisticsError` for vectors of different lengths and for a set without any, and what reading throws.
     package init(
         _ set: any FeatureSet, _ key: FeatureKey, heldElements: Int = SetFeatures.heldElements
     ) throws {
         (videos, self.key) = (set, key)
-        // All videos have as many vectors as the first, or nearly.
+        // The size of the set is estimated from its first video, because all videos have about as many vectors.
         let isHeld = try set.count == 0 || set.features(key, of: 0).count * set.count <= heldElements
         var (units, values): ([Range<Int>], [Float]) = ([], [])
         var (rows, columns) = (0, 0)
@@ -118,6 +121,7 @@ package struct SetFeatures: FeatureSource {
         return result
     }
 
+    /// The video that a row belongs to, found by binary search.
     private func video(of row: Int) -> Int {
         var (low, high) = (0, units.count - 1)
         while low < high {

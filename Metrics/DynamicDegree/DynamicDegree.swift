@@ -54,15 +54,18 @@ package struct DynamicDegree: PerVideoMetric {
     /// Frames that are left of a clip: every `interval`-th.
     static func thinned(_ frames: Int, interval: Int) -> Int { (frames + interval - 1) / interval }
 
-    /// Pairs that must at least follow before it is certain whether a clip moves; 0 when it is.
+    /// The fewest further pairs that could decide whether a clip moves; 0 if that is decided already.
     ///
-    /// - Parameter statistics: of the first of the clip's `pairs`.
+    /// - Parameter statistics: the flow statistics of the pairs so far.
+    /// - Parameter pairs: the number of all pairs in the clip.
     package static func openPairs(after statistics: [Double], of pairs: Int, threshold: Double) -> Int {
+        // This many more moving pairs would prove that the clip moves.
         let lacking = requiredPairs(frames: pairs + 1) - statistics.count { $0 > threshold }
-        // So many of the other pairs may be still.
+        // This many of the remaining pairs may be still. One more would prove that it does not move.
         let spare = pairs - statistics.count - lacking
-        // Short clips need no moving pair, but one that can be compared.
-        return max(statistics.isEmpty && pairs > 0 ? 1 : 0, min(lacking, spare + 1))
+        // A very short clip needs no moving pair, but at least one pair has to be computed.
+        let needsFirstPair = statistics.isEmpty && pairs > 0
+        return max(needsFirstPair ? 1 : 0, min(lacking, spare + 1))
     }
 
     package func demands(framesPerSecond: Double) -> MetricDemands {
@@ -78,6 +81,7 @@ package struct DynamicDegree: PerVideoMetric {
         let metadata = clip.metadata
         try requireFrames(of: clip)
         let rows = try clip.frames(descriptor.features[0])
+        // Each row has two values of one pair: the mean of its largest 5 % of flow magnitudes, and the mean of all.
         let top = (0..<rows.rows).map { Double(rows.pointer[2 * $0]) }
         let mean = (0..<rows.rows).map { Double(rows.pointer[2 * $0 + 1]) }
         let threshold = Self.threshold(width: metadata.width, height: metadata.height)

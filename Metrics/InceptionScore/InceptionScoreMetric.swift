@@ -22,10 +22,12 @@ package struct InceptionScoreMetric: SetMetric {
     package init(_ form: Form) {
         self.form = form
         let isC3D = form == .c3d
+        // The score cannot exceed the number of classes that the network tells apart.
+        let classCount: Double = isC3D ? 101 : 1008
         descriptor = MetricDescriptor(
             id: isC3D ? "inception_score@c3d-ucf101" : "inception_score@inception-v3", version: 1,
             family: .realism,
-            title: isC3D ? "IS" : "IS (frames)", range: 1...(isC3D ? 101 : 1008), direction: .higher,
+            title: isC3D ? "IS" : "IS (frames)", range: 1...classCount, direction: .higher,
             features: [isC3D ? .c3dLogits : .inceptionLogits],
             source: isC3D
                 ? "StyleGAN-V (arXiv 2112.14683), used by ConsistI2V"
@@ -49,7 +51,7 @@ package struct InceptionScoreMetric: SetMetric {
         try evaluate(SetFeatures(set, descriptor.features[0]))
     }
 
-    /// The same for features that are held or read.
+    /// The same for features that have been collected already.
     package func evaluate(_ features: SetFeatures) throws -> SetValue {
         func score(_ form: InceptionScoreForm) throws -> InceptionScore {
             guard let matrix = features.matrix else {
@@ -63,6 +65,7 @@ package struct InceptionScoreMetric: SetMetric {
         }
         let published = try score(scoreForm)
         var used = scoreForm
+        // A split of one video always scores 1, so a set with fewer than two videos per split is scored as a whole.
         if form == .c3d, features.rows < 2 * used.splits { used.splits = 1 }
         let whole = used == scoreForm ? published : try score(used)
         var value = SetValue(value: mean(whole), videos: features.units.count, vectors: features.rows)

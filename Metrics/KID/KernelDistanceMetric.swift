@@ -50,7 +50,7 @@ package struct KernelDistanceMetric: SetMetric {
 
     var kernel: Kernel { form == .cmmd ? .gaussian(width: 10, scale: 1000) : .cubic }
 
-    /// Vectors of both sets together up to which KID also says what all pairs of them give.
+    /// If both sets together have at most this many vectors, KID also reports the estimate over all pairs of vectors.
     private static let allPairs = 16_384
 
     package func demands(framesPerSecond: Double) -> MetricDemands {
@@ -64,53 +64,60 @@ package struct KernelDistanceMetric: SetMetric {
             against: SetFeatures(videos(of: reference, for: set), descriptor.features[0]))
     }
 
-    /// The same for features that are held or read.
-    package func evaluate(_ ours: SetFeatures, against theirs: SetFeatures) throws -> SetValue {
+    /// The same for features that have been collected already.
+    package func evaluate(_ generated: SetFeatures, against reference: SetFeatures) throws -> SetValue {
         var value =
             switch form {
-            case .kid: try kid(ours, theirs)
-            case .kvd, .cmmd: try whole(ours, theirs, kernel)
+            case .kid: try kid(generated, reference)
+            case .kvd, .cmmd: try whole(generated, reference, kernel)
             }
-        value.unpairedKernel = try ours.unpairedDistance(to: theirs, kernel: kernel)
+        value.unpairedKernel = try generated.unpairedDistance(to: reference, kernel: kernel)
         // Pairs of vectors from one sample add a bias that is proportional to 1/N at every size.
         value.correctDistance()
-        value.referenceVideos = theirs.units.count
-        value.referenceVectors = theirs.rows
+        value.referenceVideos = reference.units.count
+        value.referenceVectors = reference.rows
         value.warn(
-            [ours, theirs].flatMap { StatisticsWarning.about(set: $0.name, count: $0.rows, dimension: 1) })
+            [generated, reference].flatMap {
+                StatisticsWarning.about(set: $0.name, count: $0.rows, dimension: 1)
+            })
         return value
     }
 
-    private func whole(_ ours: SetFeatures, _ theirs: SetFeatures, _ kernel: Kernel) throws -> SetValue {
-        let blocks = ours.blocks(against: theirs)
+    /// One estimate over all vectors, as KVD and CMMD use it.
+    private func whole(_ generated: SetFeatures, _ reference: SetFeatures, _ kernel: Kernel) throws
+        -> SetValue
+    {
+        let blocks = generated.blocks(against: reference)
         let values = try blocks.flatMap {
             try KernelDistance.values(
-                ours, theirs, kernel: kernel, blocks: $0, units: [ours.units, theirs.units])
+                generated, reference, kernel: kernel, blocks: $0, units: [generated.units, reference.units])
         }
-        let distance = try values?.value ?? KernelDistance(ours, theirs, kernel: kernel).value
-        var value = SetValue(value: distance, videos: ours.units.count, vectors: ours.rows)
+        let distance = try values?.value ?? KernelDistance(generated, reference, kernel: kernel).value
+        var value = SetValue(value: distance, videos: generated.units.count, vectors: generated.rows)
         value.estimateError(from: values, over: blocks)
         return value
     }
 
-    private func kid(_ ours: SetFeatures, _ theirs: SetFeatures) throws -> SetValue {
-        let size = min(1000, ours.rows, theirs.rows)
+    private func kid(_ generated: SetFeatures, _ reference: SetFeatures) throws -> SetValue {
+        let size = min(1000, generated.rows, reference.rows)
         guard size > 1 else {
             throw StatisticsError.tooFewVectors(
-                set: ours.rows > 1 ? theirs.name : ours.name, purpose: descriptor.title, needed: 2,
+                set: generated.rows > 1 ? reference.name : generated.name, purpose: descriptor.title,
+                needed: 2,
                 found: size)
         }
-        let isWhole = size == ours.rows && size == theirs.rows
-        let blocks = ours.blocks(against: theirs)
+        // If a subset is the whole of both sets, all subsets are equal, and one is enough.
+        let isWhole = size == generated.rows && size == reference.rows
+        let blocks = generated.blocks(against: reference)
         let subsets = try SubsetKernelDistance(
-            ours, theirs, subsets: isWhole ? 1 : 100, size: size, blocks: blocks,
-            units: [ours.units, theirs.units])
-        var value = SetValue(value: subsets.mean, videos: ours.units.count, vectors: ours.rows)
+            generated, reference, subsets: isWhole ? 1 : 100, size: size, blocks: blocks,
+            units: [generated.units, reference.units])
+        var value = SetValue(value: subsets.mean, videos: generated.units.count, vectors: generated.rows)
         value.estimateError(from: subsets.values, over: blocks)
         value.parts = ["subset_deviation": subsets.standardDeviation]
-        if ours.rows + theirs.rows <= Self.allPairs {
+        if generated.rows + reference.rows <= Self.allPairs {
             value.parts?["all"] = try ifLargeEnough {
-                try KernelDistance(ours, theirs).value
+                try KernelDistance(generated, reference).value
             }
         }
         return value

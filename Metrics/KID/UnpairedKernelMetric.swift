@@ -24,12 +24,14 @@ package struct UnpairedKernelMetric: SetMetric {
         kernel = (base as? KernelDistanceMetric)?.kernel ?? .cubic
         let features = base.descriptor.features
         let isOfVideos = [.i3dTATS, .i3dStyleGANV].contains(features[0])
+        // Reports multiply small distances by 1000 for display, as is usual for KID.
+        let isShownUnscaled = isOfVideos || features[0] == .clipLarge336
         descriptor = MetricDescriptor(
             id: base.descriptor.id + MetricInfo.kernelSuffix, version: 1, family: .realism,
             title: "\(base.descriptor.title) kernel distance", range: -1e12...1e12, direction: .lower,
             inputs: [.referenceSet], features: features,
             source: "Gretton et al. 2012 (JMLR 13), without pairs from one sample",
-            scale: isOfVideos || features[0] == .clipLarge336 ? 1 : 1000, decimals: isOfVideos ? 2 : 3
+            scale: isShownUnscaled ? 1 : 1000, decimals: isOfVideos ? 2 : 3
         ).withTraits(
             margin: base.descriptor.traits.margin, reads: base.descriptor.traits.reads,
             quantity: base.descriptor.traits.quantity)

@@ -74,7 +74,8 @@ package struct MappingTable: Sendable {
         for line in (file.text ?? "").split(whereSeparator: \.isNewline) {
             let numbers = line.split(separator: ":").map { Double($0.trimmingCharacters(in: .whitespaces)) }
             guard numbers.count == 2, let input = numbers[0], let output = numbers[1],
-                (0...1).contains(input), (0...1).contains(output), input > points.last?.input ?? -1
+                (0...1).contains(input), (0...1).contains(output),
+                points.last.map({ input > $0.input }) ?? true
             else {
                 throw file.malformed(expected: "lines such as “0.01: 0.6558” in rising order", found: line)
             }

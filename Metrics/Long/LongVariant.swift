@@ -2,7 +2,9 @@ import Tensor
 
 /// A metric by the protocol of VBench-Long: the mean of its values for clips of a few seconds.
 ///
-/// Clips in which the metric has no value are left out. The two consistencies also compare across clips; see `AcrossClips`.
+/// It wraps the ordinary (*short*) metric. *Parts* are the named lists of detailed values that a score carries, such as one value
+/// per frame. Clips in which the metric has no value are left out. The two consistencies also compare across clips; see
+/// `AcrossClips`.
 /// Source: VBench, vbench2_beta_long. Differs: clips are decoded frames; VBench encodes them with H.264 again.
 package struct LongVariant: PerVideoMetric {
     package let descriptor: MetricDescriptor
@@ -21,7 +23,8 @@ package struct LongVariant: PerVideoMetric {
         self.across = across
         let short = base.descriptor
         let features = short.features.map { Self.isReused($0) ? $0 : $0.of(.clips(seconds: seconds)) }
-        // Values that stop early differ in number from clip to clip, so they cannot be assigned to their clips.
+        // `axes` says what the values of each part refer to, such as frames. Dynamic degree stops at the pair that decides it, so
+        // the number of its values differs from clip to clip, and they cannot be assigned to frames.
         var axes = (short.info.frameLayout?.axes ?? [:]).filter { $0.value != .leadingFlowPairs }
         axes[Self.clipsPart] = .clips
         if across != nil { axes[AcrossClips.withinPart] = .clips }
@@ -89,6 +92,7 @@ package struct LongVariant: PerVideoMetric {
         for key in base.descriptor.frameFeatures {
             if Self.isReused(key) {
                 let rows = try video.frames(key)
+                // A clip of n frames has only n − 1 pairs.
                 let unused = Self.ofNeighbours.contains(key) ? 1 : 0
                 features[key] = windows.map { rows[$0.lowerBound..<$0.upperBound - unused] }
             } else {

@@ -32,8 +32,9 @@ package struct PairedMetric: PerVideoMetric {
             case .ssim: .structuralSimilarity
             case .lpipsAlex, .lpipsVGG: .perceptualDistance
             }
+        let withFirstSuffix = id.contains("@") ? "-with-first" : "@with-first"
         descriptor = MetricDescriptor(
-            id: id + (countsFirst ? (id.contains("@") ? "-with-first" : "@with-first") : ""), version: 1,
+            id: id + (countsFirst ? withFirstSuffix : ""), version: 1,
             family: .realism, title: title + (countsFirst ? ", with first frame" : ""), unit: unit,
             range: range,
             direction: direction, inputs: [.realClip], features: [measure.key],
@@ -56,7 +57,8 @@ package struct PairedMetric: PerVideoMetric {
 
     package func score(_ clip: ClipFeatures) throws -> VideoScore {
         let values = PairedValues.read(try clip.frames(measure.key))
-        let pairs = countsFirst ? values.indices : clip.scoredPairs ?? 1..<Int.max
+        let allButFirst = 1..<Int.max
+        let pairs = countsFirst ? values.indices : clip.scoredPairs ?? allButFirst
         let counted = values[pairs.clamped(to: values.indices)]
         if counted.isEmpty, clip.scoredPairs != nil {
             throw MetricError.unlikeClips(
@@ -97,7 +99,8 @@ extension FeatureKey {
     }
 }
 
-/// Numbers in double precision as rows of two Float32, which add up to them.
+/// Features are stored as Float32. To keep more digits, each Double is stored as a row of two: its rounded value and the
+/// remainder.
 enum PairedValues {
     static func tensor(_ values: [Double]) -> Tensor {
         Tensor([values.count, 2], values.flatMap { [Float($0), Float($0 - Double(Float($0)))] })
@@ -109,7 +112,7 @@ enum PairedValues {
     }
 }
 
-/// A frame of the video above the real one, so that both go the way of single frames.
+/// A generated frame stacked on top of its real one. Extractors take single images, so a pair is passed to them as one image.
 package struct PairedFrame: Sendable {
     /// Two images of one size as one of twice the height.
     package static func joined(_ frame: RGBImage, _ real: RGBImage) -> RGBImage {
@@ -165,10 +168,15 @@ extension ExtractorRegistration {
             }
         }
     }
-    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (2.5e9, 0.45e9)) { $0.distance }
-    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (32e9, 3.5e9)) { $0.distance }
+    static let lpipsAlex = lpips(LPIPSAlex.self, .alex, .pairedLPIPSAlex, (pixels: 2.5e9, weights: 0.45e9)) {
+        $0.distance
+    }
+    static let lpipsVGG = lpips(LPIPSVGG.self, .vgg, .pairedLPIPSVGG, (pixels: 32e9, weights: 3.5e9)) {
+        $0.distance
+    }
 
-    /// - Parameter operations: for a pair of 256×256 pixels, and for going through the weights at any size.
+    /// - Parameter operations: the estimated cost of one pair of frames: a part that grows with their area, given for 256×256
+    ///   pixels, and a fixed part for reading the weights.
     private static func lpips<Net: Network>(
         _ network: Net.Type, _ backbone: LPIPSConfig.Backbone, _ key: FeatureKey,
         _ operations: (pixels: Double, weights: Double),

@@ -53,7 +53,9 @@ package struct SpatialRelationship: PerVideoMetric {
         // Twice the distances of the centres.
         let across = abs(one.left + one.right - other.left - other.right)
         let down = abs(one.top + one.bottom - other.top - other.bottom)
-        guard isHorizontal ? across > down : down > across else { return 0 }
+        // “Left of” and “right of” need boxes that lie more beside than above each other; the vertical relations the opposite.
+        let liesAlongAxis = isHorizontal ? across > down : down > across
+        guard liesAlongAxis else { return 0 }
         let overlap = one.intersectionOverUnion(with: other)
         return overlap < allowedOverlap ? 1 : allowedOverlap / overlap
     }

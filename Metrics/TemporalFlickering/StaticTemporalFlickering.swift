@@ -24,7 +24,9 @@ package struct StaticTemporalFlickering: PerVideoMetric {
     /// What a static clip of some size and length may show.
     struct Limits {
         private let frames: Int
+        /// t: a pair of frames with a larger flow statistic moves.
         private let threshold: Double
+        /// n: the number of pairs that may move.
         private let allowed: Int
 
         init(frames: Int, width: Int, height: Int) {
@@ -33,15 +35,20 @@ package struct StaticTemporalFlickering: PerVideoMetric {
             allowed = Int((2 * Double(frames) / 16).rounded(.toNearestOrEven))
         }
 
-        /// Pairs that must at least follow before it is certain that the clip is not static; 0 when it is.
+        /// How many more moving pairs would prove that the clip is not static; 0 if that is proven already.
         func openPairs(after statistics: some Sequence<Double>) -> Int {
             max(0, allowed + 1 - statistics.count { $0 > threshold })
         }
 
-        /// - Parameter statistics: of neighbouring pairs, then first to last, then last to first.
+        /// Whether the clip is static.
+        ///
+        /// - Parameter statistics: one for each pair of neighbouring frames, then two for the flow from first to last frame and
+        ///   back.
         func admit(_ statistics: [Double]) -> Bool {
-            openPairs(after: statistics.prefix(frames - 1)) > 0
-                && !statistics.suffix(2).contains { $0 > 2 * Double(allowed) * threshold }
+            let ofNeighbours = statistics.prefix(frames - 1)
+            let endToEnd = statistics.suffix(2)
+            return openPairs(after: ofNeighbours) > 0
+                && !endToEnd.contains { $0 > 2 * Double(allowed) * threshold }
         }
     }
 

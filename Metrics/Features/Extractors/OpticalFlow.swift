@@ -8,6 +8,8 @@ import Tensor
 extension ExtractorRegistration {
     static let raft = ExtractorRegistration(
         RAFT.name, frames: [.raftFlow8, .raftMotion8, .raftStatic, .raftStillness],
+        // These closures estimate the cost for time forecasts: the range of factors by which it may be off, then the operations
+        // of the demo network and of the published one.
         operations: FeatureOperations(
             spread: { keys in
                 // The cost of a feature that can stop early depends on the video's content.
@@ -78,14 +80,14 @@ private final class FlowAccumulator: FeatureAccumulator {
     private let keys: [FeatureKey]
     /// Frames from one thinned frame to the next.
     private let interval: Int
-    /// Frames of the video, where its container says so.
-    private let announced: Int?
+    /// The number of frames that the video's container declares; nil if it declares none.
+    private let declaredFrames: Int?
     /// The sequences of frame pairs, keyed by the distance between their frames.
     private var sequences: [Int: FlowSequence] = [:]
     /// The ends of the video.
     private var first: RGBImage?
     private var last: RGBImage?
-    private var seen = 0
+    private var framesRead = 0
     private var size = FrameSize()
     /// The factor from the resized frames' pixels to the original ones.
     private var scale: Float = 1
@@ -99,7 +101,7 @@ private final class FlowAccumulator: FeatureAccumulator {
         self.network = network
         self.onForward = onForward
         interval = DynamicDegree.interval(framesPerSecond: clip.framesPerSecond)
-        announced = clip.frames
+        declaredFrames = clip.frames
         for step in Set(keys.map(step)) { sequences[step] = FlowSequence(network, graphs, onForward) }
     }
 
@@ -130,15 +132,15 @@ private final class FlowAccumulator: FeatureAccumulator {
             first = first ?? frame
             last = frame
             lazy var resizedFrame = resized(frame)
-            for (step, sequence) in sequences where seen % step == 0 {
+            for (step, sequence) in sequences where framesRead % step == 0 {
                 let neededByFeature = keys.filter { self.step(of: $0) == step }.map {
-                    pairsStillNeeded(of: $0, frames: announced)
+                    pairsStillNeeded(of: $0, frames: declaredFrames)
                 }
                 if let wanted = neededByFeature.max(), wanted > 0 {
                     try sequence.append(resizedFrame, wanted: wanted)
                 }
             }
-            seen += 1
+            framesRead += 1
         }
     }
 
@@ -147,9 +149,10 @@ private final class FlowAccumulator: FeatureAccumulator {
         for sequence in sequences.values { try sequence.flush() }
         return try keys.reduce(into: [:]) { features, key in
             let pairs = sequences[step(of: key)]?.statistics ?? []
-            let isDecided = pairsStillNeeded(of: key, frames: seen) == 0
-            guard isDecided || pairs.count >= DynamicDegree.thinned(seen, interval: step(of: key)) - 1 else {
-                throw UnexpectedFrameCount(announced: announced, found: seen)
+            let isDecided = pairsStillNeeded(of: key, frames: framesRead) == 0
+            guard isDecided || pairs.count >= DynamicDegree.thinned(framesRead, interval: step(of: key)) - 1
+            else {
+                throw UnexpectedFrameCount(announced: declaredFrames, found: framesRead)
             }
             if isThinned(key) {
                 features[key] = Tensor(
@@ -168,8 +171,9 @@ private final class FlowAccumulator: FeatureAccumulator {
         return Resize.torchBilinearAntialias(frame, width: width, height: height)
     }
 
+    /// The statistics of the flow from the first frame to the last, and of the flow back.
     private func endToEnd() throws -> [FlowStatistics] {
-        guard let first, let last, seen > 1 else { return [] }
+        guard let first, let last, framesRead > 1 else { return [] }
         let ends = FlowSequence(network, graphs, onForward)
         for frame in [first, last, first] { try ends.append(resized(frame)) }
         try ends.flush()
@@ -282,15 +286,19 @@ private final class FlowSequence {
         let frames = [start.frame] + waiting
         waiting.removeAll()
         onForward(pairs)
+        // The graph receives the frames and the features of the first of them. It returns the features of the last frame, for the
+        // next call, followed by the mean flow magnitudes of each pair.
         let outputs = try graphs.nextFrames([frames.graphInput, start.features]) { inputs in
             let frames = network.padded(inputs[0])
-            let seconds = try network.features(frames[1..<pairs + 1])
-            let firsts = pairs == 1 ? inputs[1] : .stacked([inputs[1], seconds[0..<pairs - 1]])
+            let startFeatures = inputs[1]
+            let targetFeatures = try network.features(frames[1..<pairs + 1])
+            let sourceFeatures =
+                pairs == 1 ? startFeatures : .stacked([startFeatures, targetFeatures[0..<pairs - 1]])
             let flow = try network.flow(
-                from: firsts, network.context(frames[0..<pairs]), to: seconds,
+                from: sourceFeatures, network.context(frames[0..<pairs]), to: targetFeatures,
                 iterations: network.config.iterations)
             let means = (0..<pairs).map { FlowStatistics.means(of: flow.fine[$0..<$0 + 1]) }
-            return [seconds[pairs - 1..<pairs].keptOnDevice()] + means
+            return [targetFeatures[pairs - 1..<pairs].keptOnDevice()] + means
         }
         previous = (last, outputs[0])
         statistics += outputs.dropFirst().map(FlowStatistics.init(means:))
