@@ -185,8 +185,10 @@ package enum Int16Instructions: Int32, Sendable, CaseIterable {
     }
 
     /// The processor is asked only once, because that is slow in a virtual machine.
-    private static let fastestWithAVX512: Int16Instructions =
-        ck_prefers_paired() != 0 ? .paired : ck_has_vnni() != 0 ? .vnni : .avx512
+    private static let fastestWithAVX512: Int16Instructions = {
+        if ck_prefers_paired() != 0 { return .paired }
+        return ck_has_vnni() != 0 ? .vnni : .avx512
+    }()
 
     static var current: Int16Instructions {
         Compute.current.forcedInt16Instructions ?? fastest(for: Compute.current.tier)

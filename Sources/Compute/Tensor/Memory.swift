@@ -131,9 +131,11 @@ package final class MemoryPool: @unchecked Sendable {
     /// Nil where the system has no more.
     private static func allocate(_ count: Int) -> UnsafeMutablePointer<Float>? {
         let bytes = count * MemoryLayout<Float>.stride
-        let isLarge = bytes >= 1 << 22
+        let hugePageBytes = 1 << 21
+        let cacheLineBytes = 64
+        let isLarge = bytes >= 2 * hugePageBytes
         var raw: UnsafeMutableRawPointer?
-        guard posix_memalign(&raw, isLarge ? 1 << 21 : 64, bytes) == 0 else { return nil }
+        guard posix_memalign(&raw, isLarge ? hugePageBytes : cacheLineBytes, bytes) == 0 else { return nil }
         if isLarge { madvise(raw, bytes, Int32(MADV_HUGEPAGE)) }
         return raw?.assumingMemoryBound(to: Float.self)
     }

@@ -90,22 +90,27 @@ package func attention(
     bias?.check(
         batch: queries.tensor.shape[0], heads: heads, queries: queries.count,
         keys: segments.reduce(0) { $0 + $1.keys.count })
+    let usesInt16 = Compute.current.precision == .int16 && !causal && bias?.canHideKeys != true
     let job = AttentionJob(
         tier: Compute.current.tier.rawValue, queries: queries, segments: segments, heads: heads, size: size,
         scale: scale ?? 1 / Float(size).squareRoot(), causal: causal, bias: bias,
-        int16: Compute.current.precision == .int16 && !causal && bias?.canHideKeys != true ? .current : nil,
+        int16: usesInt16 ? .current : nil,
         result: Tensor([queries.tensor.shape[0], queries.count, width]))
     job.run()
     return job.result
 }
 
-/// One call of `attention`. A task packs the keys and values of a head and visits its queries; when there are too
-/// few heads to share out, they are packed first and the blocks of queries are shared out.
+/// One call of `attention` on the CPU.
+///
+/// For each head of each batch entry, `pack` first copies the keys and values into the layout that the C kernel reads. `attend`
+/// then computes the result for one block of queries. The layout consists of *panels* of 32 lanes: 32 keys in a panel of keys,
+/// and 32 channels in a panel of values. For int16 products, two panels are rounded into one *strip*.
 private struct AttentionJob: @unchecked Sendable {
     let tier: Int32
     let queries: TokenColumns
     let segments: [KeyValueSegment]
     let heads: Int
+    /// The number of channels of one head.
     let size: Int
     let scale: Float
     let causal: Bool
@@ -114,23 +119,30 @@ private struct AttentionJob: @unchecked Sendable {
     let int16: Int16Instructions?
     let result: Tensor
 
+    private static var queriesPerBlock: Int { CK_BLOCK_ROWS }
+
     private var batch: Int { queries.tensor.shape[0] }
     private var queryCount: Int { queries.count }
     private var keyCount: Int { segments.reduce(0) { $0 + $1.keys.count } }
-    private var blockCount: Int { (queryCount + 111) / 112 }
-    /// The panels of a head's keys and values.
+    private var blockCount: Int { (queryCount + Self.queriesPerBlock - 1) / Self.queriesPerBlock }
+    /// The numbers of panels of one head's keys and values.
     private var keyPanels: Int { (keyCount + 31) / 32 }
     private var valuePanels: Int { (size + 31) / 32 }
     private var keyBlocks: Int { (keyCount + CK_KEY_BLOCK - 1) / CK_KEY_BLOCK }
+    /// The room that one head's packed keys and values need, counted in floats.
     private var keySize: Int {
         int16 == nil ? keyPanels * 32 * size : (keyPanels + 1) / 2 * ck_int16_strip_size(size)
     }
     private var valueSize: Int { int16 == nil ? valuePanels * 32 * keyCount : keyBlocks * roundedBlockSize }
+    /// The room for the int16 values of `CK_KEY_BLOCK` keys.
     private var roundedBlockSize: Int { (valuePanels + 1) / 2 * ck_int16_strip_size(CK_KEY_BLOCK) }
 
     func run() {
         let (keySize, valueSize, blocks) = (keySize, valueSize, blockCount)
-        if batch * heads >= 4 * Compute.current.threads || blocks == 1 {
+        // With four heads for each thread, one task per head keeps all threads busy. With fewer, all heads are packed first, and
+        // each block of queries is a task.
+        let hasEnoughHeads = batch * heads >= 4 * Compute.current.threads
+        if hasEnoughHeads || blocks == 1 {
             Parallel.forEach(batch * heads) { task in
                 let keys = TensorStorage(count: keySize)
                 let values = TensorStorage(count: valueSize)
@@ -151,6 +163,7 @@ private struct AttentionJob: @unchecked Sendable {
         }
     }
 
+    /// - Parameter task: `entry * heads + head`, here and in the following functions.
     private func pack(
         _ task: Int, _ keys: UnsafeMutablePointer<Float>, _ values: UnsafeMutablePointer<Float>
     ) {
@@ -158,9 +171,11 @@ private struct AttentionJob: @unchecked Sendable {
         let total = keyCount
         let plainKeys = Tensor([keyPanels, size * 32])
         let plainValues = Tensor([valuePanels, total * 32])
-        // The last panel has lanes without a key, and what the memory held before could be slow to compute with.
+        // The last panel has lanes without a key. They are set to zero, because leftover values could be slow to compute with.
         (plainKeys.pointer + (keyPanels - 1) * size * 32).update(repeating: 0, count: size * 32)
         packPanels(task, plainKeys.pointer, plainValues.pointer)
+        // `ck_round_panel` rounds the given number of rows of a panel to int16, and writes them to the left (lane 0) or the right
+        // (lane 32) half of a strip.
         for panel in 0..<keyPanels {
             let strip = keys.words + panel / 2 * ck_int16_strip_size(size)
             ck_round_panel(tier, plainKeys.pointer + panel * size * 32, size, panel % 2 * 32, strip)
@@ -201,13 +216,15 @@ private struct AttentionJob: @unchecked Sendable {
     private func attend(
         _ task: Int, _ block: Int, _ keys: UnsafeMutablePointer<Float>, _ values: UnsafeMutablePointer<Float>
     ) {
-        let (entry, head, first) = (task / heads, task % heads, block * 112)
+        let (entry, head, first) = (task / heads, task % heads, block * Self.queriesPerBlock)
         let scratch = TensorStorage(count: ck_attention_scratch(size))
         let width = result.width
         var job = ck_attention_block()
         job.queries = UnsafePointer(
             queries.head(head, size: size, entry: entry) + first * queries.tensor.width)
-        (job.query_stride, job.rows, job.size) = (queries.tensor.width, min(112, queryCount - first), size)
+        job.query_stride = queries.tensor.width
+        job.rows = min(Self.queriesPerBlock, queryCount - first)
+        job.size = size
         (job.keys, job.values, job.total) = (UnsafePointer(keys), UnsafePointer(values), keyCount)
         if let int16 {
             job.rounded_keys = UnsafePointer(keys.words)
@@ -258,7 +275,7 @@ package struct AttentionBias: Sendable {
         form = .grid(rows: rows, columns: columns)
     }
 
-    /// Tables serve as masks, too.
+    /// A table may hold -∞ and so serve as a mask. The terms of a grid are finite.
     fileprivate var canHideKeys: Bool {
         if case .table = form { true } else { false }
     }
@@ -304,10 +321,11 @@ package struct AttentionBias: Sendable {
         }
     }
 
-    /// Points `block`, whose first query is `query`, to its part.
+    /// Sets the bias pointers of a C job to the terms of one batch entry and head, from query `query` on.
     func point(_ block: inout ck_attention_block, entry: Int, head: Int, heads: Int, query: Int) {
         switch form {
         case .table(let table, let groups):
+            // A stride of 0 gives all queries the same row of terms.
             let (group, stride) = (groups[entry % groups.count], table.shape[2] == 1 ? 0 : table.shape[3])
             let plane = group * table.shape[1] + (table.shape[1] == 1 ? 0 : head)
             block.bias = UnsafePointer(

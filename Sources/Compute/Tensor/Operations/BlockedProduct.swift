@@ -1,8 +1,8 @@
-/// A product whose left rows are brought into the form that a kernel reads, block by block, and then multiplied by slices of
-/// the weights' columns.
+/// A matrix product of input rows and weights that is divided among threads.
 ///
-/// With many blocks, each is one task. With few, all rows are prepared first and the slices are shared out too. Either way
-/// every element is the same sum.
+/// The rows are divided into *blocks*, and the weights' columns into *slices*. A conforming type says how to copy a block into
+/// the layout that its C kernel reads (`prepare`), and how to multiply it by some slices (`multiply`). `run` does the scheduling,
+/// which does not change any sum.
 protocol BlockedProduct: Sendable {
     var rows: Int { get }
     /// Blocks are a multiple of this many rows high, and rows are prepared in such runs.
@@ -32,9 +32,9 @@ struct RowBlock {
 }
 
 extension BlockedProduct {
-    /// Elements of a block that lies in huge pages: the processor then keeps the addresses of all its rows at hand.
+    /// Scratch memory has at least this many floats (4 MiB), so that it is allocated in huge pages, which avoid TLB misses.
     private static var hugeBlock: Int { 1 << 20 }
-    /// Work below which a second thread costs more than it brings.
+    /// With fewer multiply-adds than this, dividing a block among threads costs more time than it saves.
     private static var smallProduct: Int { 1 << 20 }
 
     func run() {
@@ -51,7 +51,9 @@ extension BlockedProduct {
         }
 
         let threads = Compute.current.threads
-        if threads == 1 || blocks >= 6 * threads || rows * rowWork < Self.smallProduct {
+        // With six blocks for each thread, one task per block keeps all threads busy.
+        let hasEnoughBlocks = blocks >= 6 * threads
+        if threads == 1 || hasEnoughBlocks || rows * rowWork < Self.smallProduct {
             return Parallel.forEach(blocks) { index in
                 let scratch = TensorStorage(count: max(size, Self.hugeBlock))
                 let block = block(index, at: scratch.base)
@@ -60,13 +62,15 @@ extension BlockedProduct {
                 withExtendedLifetime(scratch) {}
             }
         }
+        // Otherwise all rows are prepared first, and each task multiplies one block by one group of slices.
         let storage = TensorStorage(count: blocks * size)
         Parallel.forEach(units) { unit in
             let (index, row) = (unit * rowUnit).quotientAndRemainder(dividingBy: height)
             let block = block(index, at: storage.base + index * size)
             prepare(row..<min(row + rowUnit, block.count), of: block)
         }
-        let groups = min(slices, (12 * threads + blocks - 1) / blocks)
+        let tasksPerThread = 12
+        let groups = min(slices, (tasksPerThread * threads + blocks - 1) / blocks)
         Parallel.forEach(blocks * groups) { task in
             let (index, group) = task.quotientAndRemainder(dividingBy: groups)
             multiply(

@@ -21,8 +21,12 @@ package struct Padding2D: Sendable, Hashable {
 /// `y = outer(activation(conv(x) + b) + residual)`, or with slopes `y = leak(conv(x) + b + residual)`. Here leak
 /// multiplies negative values by the slope of their channel (PReLU, or LeakyReLU if all slopes are equal).
 ///
-/// 3×3 kernels and lines of 3 or 5 taps, with stride 1, use Winograd's algorithm if `Compute.allowsWinograd` is set and
-/// the image is large enough. All others are computed as matrix products.
+/// A tensor that is being recorded for another device only adds a node to its graph. On the CPU there are three methods:
+/// 1. Winograd's algorithm, for 3×3, 3×1, 1×3, 5×1 and 1×5 kernels with stride 1, if `Compute.allowsWinograd` is set and the
+///    image is large enough.
+/// 2. Matrix products that read whole image rows (`runRowByRow`), for wide images in floating point.
+/// 3. One matrix product in which each row holds the input window of one output pixel (im2col), for everything else.
+///
 /// Shapes: x `[B, H, W, C]`, weight `[O, C, kh, kw]` as state dicts store it, bias `[O]`, y `[B, H', W', O]` with
 /// `H' = (H + top + bottom - kh) / stride + 1`.
 package final class Convolution2D: @unchecked Sendable {
@@ -66,7 +70,7 @@ package final class Convolution2D: @unchecked Sendable {
         return result
     }
 
-    /// Adds the outputs to those of other branches.
+    /// Writes the outputs as further channels of a tensor that several branches share, as in an Inception block.
     package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, into branches: ConcatenatedBranches
     ) {
@@ -88,6 +92,7 @@ package final class Convolution2D: @unchecked Sendable {
         ]
     }
 
+    /// Computes the convolution on the CPU, and writes it to the channels of `result` from `column` on.
     private func run(
         _ x: Tensor, into result: Tensor, column: Int, activation: Activation, residual: Tensor?,
         outer: Activation
@@ -98,27 +103,29 @@ package final class Convolution2D: @unchecked Sendable {
         let (height, width) = (x.shape[1], x.shape[2])
         let (outputHeight, outputWidth) = (result.shape[1], result.shape[2])
         let isInt16 = weights.convolvesInInt16
+        // An epilogue is what a C kernel applies to each sum before it stores it: bias, activations and residual.
         let tiles = winogradTiles(height, width, outputHeight, outputWidth)
         if let tiles, isInt16, Int16Winograd.applies(to: tiles.shape) {
             Int16Winograd(
-                tiles.shape, images: x.shape[0] * tiles.parts, weights: weights, x: x, result: result,
+                tiles.shape, images: x.shape[0] * tiles.partsPerImage, weights: weights, x: x,
+                result: result,
                 column: column, epilogue: weights.epilogue(activation, residual?.pointer, outer: outer)
             ).run()
             return withExtendedLifetime((x, result, residual)) {}
         }
         if let tiles, !isInt16, Winograd.applies(to: tiles.shape) {
             Winograd(
-                tiles.shape, images: x.shape[0] * tiles.parts, weights: weights,
+                tiles.shape, images: x.shape[0] * tiles.partsPerImage, weights: weights,
                 keepsTransform: keepsTransform, x: x, result: result, column: column,
                 epilogue: weights.epilogue(activation, residual?.pointer, outer: outer)
             ).run()
             return withExtendedLifetime((x, result, residual)) {}
         }
-        if !isInt16, kernel.height * kernel.width > 1, outputWidth >= Self.longLine {
+        if !isInt16, kernel.height * kernel.width > 1, outputWidth >= Self.leastWidthForRowByRow {
             let target = Target(
-                base: Elements(result.pointer + column), pixel: result.width,
-                line: outputWidth * result.width, image: outputHeight * outputWidth * result.width)
-            runAlongLines(
+                base: Elements(result.pointer + column), pixelStride: result.width,
+                rowStride: outputWidth * result.width, imageStride: outputHeight * outputWidth * result.width)
+            runRowByRow(
                 x, outputs: (outputHeight, outputWidth), into: target,
                 epilogue: weights.epilogue(activation, residual?.pointer, outer: outer))
             return withExtendedLifetime((result, residual)) {}
@@ -128,6 +135,8 @@ package final class Convolution2D: @unchecked Sendable {
             kernel_width: kernel.width, stride: stride, top: padding.top, left: padding.left,
             output_height: outputHeight, output_width: outputWidth)
         let (xs, tier) = (Elements(x.pointer), Compute.current.tier.rawValue)
+        // The product asks for its rows block by block. `ck_gather` copies the input windows of `count` output pixels, from pixel
+        // `first` on, to `block`. A 1×1 kernel needs no copy, because each window is one input pixel.
         let windows = MatrixRows.produced { first, count, block, blockStride in
             var window = window
             ck_gather(tier, &window, xs.base, first, count, block, blockStride)
@@ -143,75 +152,96 @@ package final class Convolution2D: @unchecked Sendable {
 }
 
 extension Convolution2D {
-    /// Where outputs go: elements from a pixel, a line and an image to the next.
+    /// Where outputs are written. The strides are the numbers of elements from one pixel, row or image to the next.
     fileprivate struct Target {
         let base: Elements
-        let pixel, line, image: Int
+        let pixelStride, rowStride, imageStride: Int
     }
 
-    /// Outputs in a line from which on `runAlongLines` pays.
-    private static let longLine = 48
-    /// Lines of outputs that a task computes, and pixels of a line that are multiplied at once: whole tiles of all kernels.
-    private static let (lines, pixels) = (8, 84)
+    /// `runRowByRow` is faster than im2col if the output is at least this many pixels wide.
+    private static let leastWidthForRowByRow = 48
+    /// A band is the group of output rows that one parallel task computes.
+    private static let rowsPerBand = 8
+    /// The output pixels of one matrix product. This is a multiple of the tile height of every C kernel.
+    private static let pixelsPerProduct = 84
 
-    /// Multiplies lines of the image as they lie in memory, where the taps of a kernel's row are neighbours. Only borders have to
-    /// be added, while other convolutions copy every pixel once for each tap. Either way every element is the same sum.
-    fileprivate func runAlongLines(
+    /// Computes the convolution without copying each input pixel once for every window that contains it, as im2col does.
+    ///
+    /// In a channels-last image, the pixels under one row of the kernel are contiguous, so the matrix product can read a window
+    /// as `kernel.height` pieces of image rows. Each task only copies the input rows of its band, to add the zero padding.
+    /// The sums are the same as those of im2col.
+    fileprivate func runRowByRow(
         _ x: Tensor, outputs: (height: Int, width: Int), into target: Target, epilogue: ck_epilogue? = nil
     ) {
         let (height, width, channels) = (x.shape[1], x.shape[2], inputChannels)
         let (kernel, stride, padding, weights) = (kernel, stride, padding, weights)
-        let line = ((outputs.width - 1) * stride + kernel.width) * channels
-        let (left, copied) = (padding.left * channels, min(line - padding.left * channels, width * channels))
-        let (bands, tier) = ((outputs.height + Self.lines - 1) / Self.lines, Compute.current.tier.rawValue)
+        // A padded input row consists of zeros, the image's values, and zeros again. These three lengths count floats.
+        let paddedLength = ((outputs.width - 1) * stride + kernel.width) * channels
+        let leftZeros = padding.left * channels
+        let copiedLength = min(paddedLength - leftZeros, width * channels)
+        let bandsPerImage = (outputs.height + Self.rowsPerBand - 1) / Self.rowsPerBand
+        let tier = Compute.current.tier.rawValue
         let (xs, panels) = (Elements(x.pointer), weights.panels)
         nonisolated(unsafe) let epilogue = epilogue ?? weights.epilogue(.none, nil)
-        Parallel.forEach(x.shape[0] * bands) { task in
-            let (image, first) = (task / bands, task % bands * Self.lines)
-            let count = min(Self.lines, outputs.height - first)
-            let storage = TensorStorage(count: ((Self.lines - 1) * stride + kernel.height) * line)
-            for place in 0..<(count - 1) * stride + kernel.height {
-                let (row, to) = (first * stride - padding.top + place, storage.base + place * line)
-                guard 0..<height ~= row else {
-                    to.update(repeating: 0, count: line)
+        Parallel.forEach(x.shape[0] * bandsPerImage) { task in
+            let image = task / bandsPerImage
+            let firstRow = task % bandsPerImage * Self.rowsPerBand
+            let rowCount = min(Self.rowsPerBand, outputs.height - firstRow)
+            let padded = TensorStorage(
+                count: ((Self.rowsPerBand - 1) * stride + kernel.height) * paddedLength)
+            for paddedRow in 0..<(rowCount - 1) * stride + kernel.height {
+                let inputRow = firstRow * stride - padding.top + paddedRow
+                let copy = padded.base + paddedRow * paddedLength
+                guard 0..<height ~= inputRow else {
+                    copy.update(repeating: 0, count: paddedLength)
                     continue
                 }
-                to.update(repeating: 0, count: left)
-                (to + left).update(from: xs.base + (image * height + row) * width * channels, count: copied)
-                (to + left + copied).update(repeating: 0, count: line - left - copied)
+                copy.update(repeating: 0, count: leftZeros)
+                (copy + leftZeros).update(
+                    from: xs.base + (image * height + inputRow) * width * channels, count: copiedLength)
+                (copy + leftZeros + copiedLength).update(
+                    repeating: 0, count: paddedLength - leftZeros - copiedLength)
             }
-            for row in 0..<count {
-                for start in Swift.stride(from: 0, to: outputs.width, by: Self.pixels) {
+            for row in 0..<rowCount {
+                for firstPixel in Swift.stride(from: 0, to: outputs.width, by: Self.pixelsPerProduct) {
                     var epilogue = epilogue
-                    let output = (image * outputs.height + first + row) * outputs.width + start
-                    epilogue.residual = epilogue.residual.map { $0 + output * weights.columns }
+                    let outputIndex = (image * outputs.height + firstRow + row) * outputs.width + firstPixel
+                    epilogue.residual = epilogue.residual.map { $0 + outputIndex * weights.columns }
+                    // y = a · weights, where `panels` are the packed weights. Each row of `a` is the window of one output pixel:
+                    // it begins `a_stride` floats after the previous one, and consists of `runs` pieces that are `a_run` apart.
                     var product = ck_product(
-                        rows: min(Self.pixels, outputs.width - start), depth: weights.depth,
-                        a: storage.base + row * stride * line + start * stride * channels,
-                        a_stride: stride * channels, runs: kernel.height, a_run: line, panels: panels.pointer,
+                        rows: min(Self.pixelsPerProduct, outputs.width - firstPixel), depth: weights.depth,
+                        a: padded.base + row * stride * paddedLength + firstPixel * stride * channels,
+                        a_stride: stride * channels, runs: kernel.height, a_run: paddedLength,
+                        panels: panels.pointer,
                         columns: weights.columns, first_panel: 0, last_panel: weights.panelCount,
-                        y: target.base.base + image * target.image + (first + row) * target.line
-                            + start * target.pixel,
-                        y_stride: target.pixel, epilogue: epilogue)
+                        y: target.base.base + image * target.imageStride + (firstRow + row) * target.rowStride
+                            + firstPixel * target.pixelStride,
+                        y_stride: target.pixelStride, epilogue: epilogue)
                     ck_gemm(tier, &product)
                 }
             }
-            withExtendedLifetime(storage) {}
+            withExtendedLifetime(padded) {}
         }
         withExtendedLifetime((x, panels)) {}
     }
 
-    /// How Winograd's algorithm covers an image, and into how many parts it cuts it: rows are images of width 1 for a kernel
-    /// along them. Nil for kernels that it does not serve.
+    /// Describes the convolution for the Winograd kernels; nil if they do not support its kernel size or stride.
+    ///
+    /// `taps` is 0 for a 3×3 kernel, and otherwise the length of a one-dimensional kernel. The C code runs those only down the
+    /// height of an image. For a horizontal kernel, each row is therefore passed as a separate part: an image of width 1.
     private func winogradTiles(_ height: Int, _ width: Int, _ outputHeight: Int, _ outputWidth: Int) -> (
-        shape: ck_winograd, parts: Int
+        shape: ck_winograd, partsPerImage: Int
     )? {
-        func shape(_ height: Int, _ width: Int, top: Int, left: Int, _ outputs: (Int, Int), taps: Int32)
+        func shape(
+            _ height: Int, _ width: Int, top: Int, left: Int, _ outputs: (height: Int, width: Int),
+            taps: Int32
+        )
             -> ck_winograd
         {
             ck_winograd(
                 height: height, width: width, channels: inputChannels, top: top, left: left,
-                output_height: outputs.0, output_width: outputs.1, line_taps: taps)
+                output_height: outputs.height, output_width: outputs.width, line_taps: taps)
         }
         guard stride == 1 else { return nil }
         switch kernel {
@@ -238,7 +268,7 @@ extension Convolution2D {
 package final class TransposedConvolution2D: @unchecked Sendable {
     package let inputChannels: Int
     package let outputChannels: Int
-    /// One for each parity, row parity first.
+    /// The convolutions for the output pixels whose (row, column) is (even, even), (even, odd), (odd, even) and (odd, odd).
     private let phases: [Convolution2D]
 
     package init(weight: Tensor, bias: Tensor?) {
@@ -259,21 +289,32 @@ package final class TransposedConvolution2D: @unchecked Sendable {
             return Tensor.joined(phases.map { $0(x) }).reshaped([images, height, width, 2, 2, channels])
                 .transposed([0, 1, 3, 2, 4, 5]).reshaped([images, 2 * height, 2 * width, channels])
         }
-        let (result, line) = (Tensor([images, 2 * height, 2 * width, channels]), 2 * width * channels)
+        let result = Tensor([images, 2 * height, 2 * width, channels])
+        let rowLength = 2 * width * channels
+        // Each convolution writes every second pixel of every second row.
         for (phase, convolution) in phases.enumerated() {
-            convolution.runAlongLines(
+            let (row, column) = (phase / 2, phase % 2)
+            convolution.runRowByRow(
                 x, outputs: (height, width),
                 into: .init(
-                    base: Elements(result.pointer + phase / 2 * line + phase % 2 * channels),
-                    pixel: 2 * channels, line: 2 * line, image: 2 * height * line))
+                    base: Elements(result.pointer + row * rowLength + column * channels),
+                    pixelStride: 2 * channels, rowStride: 2 * rowLength, imageStride: 2 * height * rowLength))
         }
         return result
     }
 
-    /// The 2×2 kernel `[O, C, 2, 2]` of one parity: output 2y + a reads input y - 1 + a + i through tap 3 - a - 2i.
+    /// Selects the four weights `[O, C, 2, 2]` of the 4×4 kernel that one phase uses. `row` and `column` are 0 for even, 1 for
+    /// odd.
+    ///
+    /// Along either axis, with parity a and i = 0 or 1, output 2y + a reads input y - 1 + a + i through kernel position 3 - a -
+    /// 2i.
     private static func taps(of weight: Tensor, row: Int, column: Int) -> Tensor {
         let kernels = weight.transposed([1, 0, 2, 3]).reshaped([weight.shape[1], weight.shape[0], 16])
-        let taps = (0..<4).map { (3 - row - 2 * ($0 / 2)) * 4 + 3 - column - 2 * ($0 % 2) }
+        let taps = (0..<4).map { (tap: Int) -> Int in
+            let kernelRow = 3 - row - 2 * (tap / 2)
+            let kernelColumn = 3 - column - 2 * (tap % 2)
+            return kernelRow * 4 + kernelColumn
+        }
         return Tensor.joined(taps.map { kernels.columns($0..<$0 + 1) })
             .reshaped([weight.shape[1], weight.shape[0], 2, 2])
     }

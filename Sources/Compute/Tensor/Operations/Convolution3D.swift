@@ -38,7 +38,7 @@ package struct VolumeWindow: Sendable, Hashable {
             output_frames: axes[0].outputs, output_height: axes[1].outputs, output_width: axes[2].outputs)
     }
 
-    /// Places before the data, and outputs, of time, height and width.
+    /// For time, height and width: the padding before the data, and the number of outputs.
     private func axes(_ extent: Extent3D) -> [(before: Int, outputs: Int)] {
         [\Extent3D.frames, \.height, \.width].map { axis in
             let (size, taps, step) = (extent[keyPath: axis], kernel[keyPath: axis], stride[keyPath: axis])
@@ -122,7 +122,7 @@ package final class Convolution3D: @unchecked Sendable {
         return result
     }
 
-    /// Adds the outputs to those of other branches.
+    /// Writes the outputs as further channels of a tensor that several branches share, as in an Inception block.
     package func callAsFunction(
         _ x: Tensor, activation: Activation = .none, into branches: ConcatenatedBranches
     ) {
@@ -158,13 +158,14 @@ package final class Convolution3D: @unchecked Sendable {
                 geometry, weights: weights, x: x, result: result, column: column, epilogue: epilogue
             ).run()
         }
-        // Its products are too shallow to gain from int16.
+        // This one has no int16 form, because its sums have too few terms to gain from it.
         if StemConvolution.applies(to: geometry) {
             return StemConvolution(
                 geometry, weights: weights, x: x, result: result, column: column, epilogue: epilogue
             ).run()
         }
         let xs = Elements(x.pointer)
+        // Otherwise each row of a matrix product is the input window of one output, which `ck_gather_volume` copies (im2col).
         let windows = MatrixRows.produced { first, count, block, blockStride in
             var geometry = geometry
             ck_gather_volume(&geometry, xs.base, first, count, block, blockStride)
@@ -216,10 +217,13 @@ package final class DepthwiseConvolution3D: @unchecked Sendable {
                 )
         }
         let geometry = window.geometry(x)
-        return .computed(x.shape, from: x, and: residual, over: x.rows, of: x.width) { [weights, bias] in
+        return .computed(x.shape, from: x, and: residual, over: x.rows, of: x.width) {
+            [weights, bias] job, rows in
+            // `job.x` is the input, `job.z` the residual and `job.y` the result.
             var geometry = geometry
             ck_depthwise(
-                $0.tier, &geometry, $0.x, weights.pointer, bias.pointer, $0.z, $1.lowerBound, $1.count, $0.y)
+                job.tier, &geometry, job.x, weights.pointer, bias.pointer, job.z, rows.lowerBound, rows.count,
+                job.y)
         }
     }
 }

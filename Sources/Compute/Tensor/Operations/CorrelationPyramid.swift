@@ -13,9 +13,10 @@ import CKernels
 package struct CorrelationPyramid: Sendable {
     package let levels: Int
     private let queries: Tensor
-    /// Times `scale`, for every level.
+    /// The pooled targets of each level, multiplied by `scale`.
     private let targets: [Tensor]
-    /// For every pair, the maps of a query behind each other, `[H·W, Σ ⌊H/2^l⌋·⌊W/2^l⌋]`; nil where they are not kept.
+    /// For each image pair, one row per query with its correlations at all levels, `[H·W, Σ ⌊H/2^l⌋·⌊W/2^l⌋]`; nil where they are
+    /// not kept.
     private let maps: [Tensor]?
     /// Empty unless the queries are recorded.
     private let bands: [Band]
@@ -69,7 +70,7 @@ package struct CorrelationPyramid: Sendable {
 
     private static func maps(_ queries: Tensor, _ targets: [Tensor], pair: Int) -> Tensor {
         let rows = Tensor.stacked(targets.map { $0[pair..<pair + 1].reshaped([-1, queries.width]) })
-        // Large images compute the same products where they are wanted, in Float32 whatever the precision.
+        // For large images, `lookup` computes these products itself, always in Float32. The stored ones have to be the same.
         var compute = Compute.current
         compute.precision = .float32
         return Compute.$current.withValue(compute) {
@@ -125,6 +126,7 @@ package struct CorrelationPyramid: Sendable {
                 var geometry = geometry
                 let first = pair * places
                 let (flow, output) = (fs.base + first * 2, ys.base + (first + range.lowerBound) * columns)
+                // Both kernels write the windows of a range of queries: one from stored maps, the other from queries and targets.
                 if keepsMaps {
                     ck_lookup(tier, &geometry, values.base, flow, range.lowerBound, range.count, output)
                 } else {

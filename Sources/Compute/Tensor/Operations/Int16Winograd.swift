@@ -2,11 +2,13 @@ import CKernels
 
 /// The convolutions of `Winograd` and `WinogradFrames`, with products in int16.
 ///
-/// Tiles and weights are transformed in Float32 and then rounded, each position by itself. The transformed weights are kept.
-/// They are made from the layer's rounded weights, which are all that a generator's layer has after its first pass.
+/// Winograd's algorithm transforms each tile of the input, and the weights, to a number of *positions* (36 for 3×3 kernels), and
+/// computes one matrix product for each position. Here the transforms are in Float32, and their results are rounded to int16 for
+/// each position separately. The transformed weights are cached. They are made from the layer's int16 weights, because a
+/// generator's layer drops the others after its first pass. Weights come in *panels* of 32 output channels, two to a *strip*.
 ///
-/// A row of the product is a tile in all frames of a video; an image is a video of one frame. A block has a plane of rounded
-/// tiles `[frame, row]` for each position.
+/// `BlockedProduct.run` calls `prepare` and then `multiply` for blocks of rows. A *row* is one tile in all frames of a video; an
+/// image is a video of one frame. For each position, a block has a *plane* of rounded tiles `[frame, row]`.
 struct Int16Winograd: BlockedProduct, @unchecked Sendable {
     let rows: Int
     private let tier = Compute.current.tier.rawValue
@@ -89,13 +91,16 @@ struct Int16Winograd: BlockedProduct, @unchecked Sendable {
     var rowWork: Int { frames * shifts.count * positions * shape.channels * weights.columns }
 
     /// The products of a block and a strip should stay in the L2 cache. But weights that do not fit into the shared cache
-    /// need more tiles to pay for their way from main memory.
+    /// need more tiles to make up for the time of reading them from main memory.
     var mostRows: Int {
         if shape.line_taps > 0 { return 256 }
-        return (transformed.count * 4 > 16 << 20 ? 128 : 64) / frames
+        let sharedCacheBytes = 16 << 20
+        let exceedsCache = transformed.count * MemoryLayout<Float>.size > sharedCacheBytes
+        return (exceedsCache ? 128 : 64) / frames
     }
 
-    /// Words from one position to the next in a block. The added cache line keeps positions out of each other's cache sets.
+    /// Words from one position to the next in a block. The added cache line (16 words) keeps positions out of each other's cache
+    /// sets.
     private func plane(height: Int) -> Int { kernel.size(height: frames * height) + 16 }
 
     func blockSize(height: Int) -> Int { positions * plane(height: height) }
@@ -148,6 +153,8 @@ struct Int16Winograd: BlockedProduct, @unchecked Sendable {
         _ block: RowBlock, strip: Int, position: Int, into sums: UnsafeMutablePointer<Float>
     ) {
         let first = transformed.words + (strip * positions + position) * shifts.count * kernel.stripSize
+        // Each tap along time adds the product of the shifted frames. Outputs whose shifted frame is outside the video are
+        // skipped.
         for (index, shift) in shifts.enumerated() where abs(shift) < frames {
             let firstOutput = max(0, -shift)
             kernel.multiply(
@@ -158,6 +165,7 @@ struct Int16Winograd: BlockedProduct, @unchecked Sendable {
         }
     }
 
+    /// Transforms the products of a strip back to outputs, applies bias and activation, and stores them in y.
     private func finish(_ block: RowBlock, strip: Int, products: UnsafeMutablePointer<Float>, plane: Int) {
         var shape = shape
         var result = ck_winograd_block()

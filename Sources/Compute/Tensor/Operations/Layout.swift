@@ -7,7 +7,8 @@ extension Tensor {
         let turned = order.map { shape[$0] }
         if let graph { return graph.add("Transpose", [self], shape: turned, ["perm": .integers(order)]) }
         let result = Tensor(turned)
-        guard result.count > 0, rank > 1 else { return rank > 1 ? result : copy() }
+        guard rank > 1 else { return copy() }
+        guard result.count > 0 else { return result }
         let (strides, resultStrides) = (Self.strides(shape), Self.strides(result.shape))
         let steps = order.map { strides[$0] }
         let (xs, ys) = (Elements(pointer), Elements(result.pointer))

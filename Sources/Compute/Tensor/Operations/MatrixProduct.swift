@@ -2,7 +2,7 @@ import CKernels
 
 /// The rows of the left matrix of a product.
 enum MatrixRows: Sendable {
-    /// One behind the other.
+    /// Contiguous in memory.
     case inMemory(Elements)
     /// Made on demand: writes rows `first ..< first + count` with the given row stride.
     case produced(
@@ -17,7 +17,10 @@ enum MatrixRows: Sendable {
     }
 }
 
-/// `y = outer(activation(A W + b) + residual)` for a matrix A `[M, K]`.
+/// `y = outer(activation(A W + b) + residual)` for a matrix A `[M, K]`. K is called the depth.
+///
+/// The weights W are packed in *panels* of 32 columns for Float32 products, and in *strips* of two panels for int16 products. The
+/// *epilogue* is everything after `A W`, which the C kernel applies before it stores y.
 struct MatrixProduct: @unchecked Sendable {
     fileprivate let matrix: MatrixRows
     fileprivate let weights: PackedWeights
@@ -25,6 +28,7 @@ struct MatrixProduct: @unchecked Sendable {
     private let y: Elements
     private let yStride: Int
     private let epilogue: ck_epilogue
+    /// Keeps alive the tensors that `y` and `epilogue` point into.
     private let operands: [Tensor?]
 
     /// - Parameter column: where y begins in the rows of `result`, which may be wider than y.
@@ -49,7 +53,7 @@ struct MatrixProduct: @unchecked Sendable {
         withExtendedLifetime(operands) {}
     }
 
-    /// Where the sums of a block and some panels go. The factors are not set.
+    /// A job for the C kernel that says where the results of a block and some panels go. The caller still has to set A and W.
     fileprivate func result(of block: RowBlock, panels: Range<Int>) -> ck_product {
         var product = ck_product()
         product.rows = block.count
@@ -86,8 +90,9 @@ private struct FloatProduct: BlockedProduct {
     }
 
     var rows: Int { product.rows }
+    /// The rows that a C kernel multiplies at once. Without interleaving, the widest one takes 14.
     var rowUnit: Int { isInterleaved ? CK_INTERLEAVED_ROWS : 14 }
-    var mostRows: Int { min(CK_BLOCK_ROWS, Self.blockBytes / (stride * 4)) }
+    var mostRows: Int { min(CK_BLOCK_ROWS, Self.blockBytes / (stride * MemoryLayout<Float>.size)) }
     var slices: Int { product.weights.panelCount }
     var rowWork: Int { product.weights.columns * depth }
 

@@ -13,7 +13,7 @@ package final class GroupNorm: Sendable {
     /// Whether weights are 1 and biases 0.
     private let isPlain: Bool
 
-    /// Pixels whose sums are taken at once.
+    /// Sums are taken over stretches of this many pixels, and then added in order, so that threads do not change them.
     private static let stretch = 1024
 
     package init(groups: Int, epsilon: Float, weight: Tensor, bias: Tensor) {
@@ -56,20 +56,21 @@ package final class GroupNorm: Sendable {
             Tensor([samples, 2, channels]), Doubles(count: samples * stretches * 2 * channels)
         )
         let factors = Elements(scales.pointer)
-        /// Sums of a stretch of a sample, for every channel.
+        /// Step 1: the sum and the sum of squares of every channel, over one stretch of a sample.
         @Sendable func addUp(_ sample: Int, _ index: Int) {
             let start = index * Self.stretch
             ck_channel_sums(
                 tier, xs.base + (sample * pixels + start) * channels, min(Self.stretch, pixels - start),
                 channels, sums.base + (sample * stretches + index) * 2 * channels)
         }
-        /// Factor and term of every channel of a sample, from its sums.
+        /// Step 2: turns a sample's sums into a scale for each channel, followed in memory by a shift for each channel.
         @Sendable func finish(_ sample: Int) {
             let scale = factors.base + sample * 2 * channels
             ck_group_scale(
                 sums.base + sample * stretches * 2 * channels, stretches, pixels, channels, groups,
                 Double(epsilon), weight.pointer, bias.pointer, scale, scale + channels)
         }
+        /// Step 3: y = activation(x · scale + shift) for a range of pixels.
         @Sendable func normalize(_ sample: Int, _ range: Range<Int>) {
             let (scale, start) = (
                 factors.base + sample * 2 * channels, (sample * pixels + range.lowerBound) * channels
@@ -85,7 +86,8 @@ package final class GroupNorm: Sendable {
             }
         }
         // A sample that fits in cache is read from memory once: its second pass follows its first.
-        if samples >= 2 * Compute.current.threads {
+        let hasEnoughSamplesForAllThreads = samples >= 2 * Compute.current.threads
+        if hasEnoughSamplesForAllThreads {
             Parallel.forEach(samples) { sample in
                 for index in 0..<stretches { addUp(sample, index) }
                 finish(sample)
@@ -148,11 +150,11 @@ package final class LayerNorm: Sendable {
                 "LayerNormalization", [x, weight, bias], shape: x.shape,
                 ["axis": .integer(-1), "epsilon": .real(epsilon)])
         }
-        return .computed(x.shape, from: x, over: x.rows, of: width) { [weight, bias, epsilon] in
-            let start = $1.lowerBound * width
+        return .computed(x.shape, from: x, over: x.rows, of: width) { [weight, bias, epsilon] job, rows in
+            let start = rows.lowerBound * width
             ck_layer_norm(
-                $0.tier, $0.x + start, $1.count, width, Double(epsilon), weight.pointer, bias.pointer,
-                $0.y + start)
+                job.tier, job.x + start, rows.count, width, Double(epsilon), weight.pointer, bias.pointer,
+                job.y + start)
         }
     }
 }

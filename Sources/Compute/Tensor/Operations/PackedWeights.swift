@@ -42,7 +42,9 @@ final class PackedWeights: @unchecked Sendable {
         columns = gated ? rows / 2 : rows
         depth = channels * taps
         isGated = gated
-        let count = (columns + (gated ? 15 : 31)) / (gated ? 16 : 32)
+        // A panel has 32 lanes. A gated output needs two of them, for its value and its gate.
+        let outputsPerPanel = gated ? 16 : 32
+        let count = (columns + outputsPerPanel - 1) / outputsPerPanel
         panelCount = count
         self.bias = bias.map { Self.packed($0, gated: gated, panels: count) }
         self.slopes = slopes.map { Self.packed($0, gated: false, panels: count) }

@@ -204,9 +204,10 @@ private func geometry(_ region: Region, _ level: PyramidLevel, bins: Int, sample
     precondition(0..<shape[0] ~= region.image, "image \(region.image) of \(shape[0])")
     let corners = region.box * level.scale - 0.5
     let bin = (corners.highHalf - corners.lowHalf) / Float(bins)
-    // Beyond 2^24 samples their places are no longer different numbers.
+    /// The samples along one side of a bin: the given number, or else one per pixel. Floats cannot tell more than 2^24 apart.
     func count(_ extent: Float) -> Int {
-        samples > 0 ? samples : extent > 0 ? Int(min(extent.rounded(.up), 0x1p24)) : 0
+        if samples > 0 { return samples }
+        return extent > 0 ? Int(min(extent.rounded(.up), 0x1p24)) : 0
     }
     return ck_region(
         image: UnsafePointer(level.features.pointer + region.image * shape[1] * shape[2] * shape[3]),

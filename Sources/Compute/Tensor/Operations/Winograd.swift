@@ -3,34 +3,46 @@ import CKernels
 /// Convolution by Winograd's minimal filtering with tiles of four outputs along each axis: 36 products for 16 outputs of
 /// 3×3 taps; along one axis 6 for 4 outputs of 3 taps, or 8 for 4 outputs of 5.
 ///
-/// Weights are transformed in every call, unless they are to be kept, which takes four times the memory. When all of
-/// them fit in the shared cache and are not kept, a task takes a few tiles through all transforms and products.
-/// Otherwise a group of tiles is transformed first, and a task transforms and applies the weights of one panel of
-/// output channels.
+/// The input tiles are transformed to V and the weights to U. Each of the 36, 6 or 8 *positions* of a transformed tile is then a
+/// matrix product V · U over the channels, and an inverse transform gives the outputs. In memory, a *plane* holds the matrix of
+/// one position. The weights come in *panels* of 32 output channels.
+///
+/// There are two schedules. `runByTiles` transforms all weights first, and each task then takes a few tiles through all steps.
+/// It is used if the transformed weights fit in the shared cache and are not kept between calls. `runByPanels` transforms a group
+/// of tiles first, and each task then applies one panel of weights to them.
 struct Winograd: @unchecked Sendable {
     private let tier = Compute.current.tier.rawValue
     private let shape: ck_winograd
     private let weights: PackedWeights
     private let keepsTransform: Bool
-    private let positions, tileStride, tiles: Int
+    private let positions: Int
+    /// Floats from one tile to the next within a plane of V.
+    private let tileStride: Int
+    /// The number of tiles in all images.
+    private let tiles: Int
     private let x, y: Elements
     private let yStride: Int
     private let epilogue: ck_epilogue
 
-    /// Fewest channels for which the transforms pay.
+    /// With fewer channels, the transforms cost more time than they save.
     private static let minimumChannels = 32
-    /// Bytes of transformed weights that are made once for the call.
+    /// The most bytes of transformed weights for which `runByTiles` is used.
     private static let weightBytes = 32 << 20
-    /// Bytes of transformed tiles and products of one task, when the weights are made first.
+    /// The bytes of transformed tiles and products that one task of `runByTiles` aims at.
     private static let taskBytes = 2700 << 10
-    /// Bytes of transformed tiles in a group, when they are not.
+    /// The bytes of transformed tiles in one group of `runByPanels`.
     private static let groupBytes = 24 << 20
+    /// The tiles that the widest C kernel multiplies at once, and the most tiles in one call of it.
+    private static let tilesPerStep = 14
+    private static let tilesPerBlock = CK_BLOCK_ROWS
 
-    /// Whether the algorithm pays for images of this shape; never depends on the batch.
+    /// Whether the algorithm is faster for images of this shape. The batch size must not matter, or it would change results.
     static func applies(to shape: ck_winograd) -> Bool {
         var shape = shape
         let outputs = shape.output_height * shape.output_width
-        let computed = ck_winograd_tiles(&shape) * (shape.line_taps > 0 ? 4 : 16)
+        let outputsPerTile = shape.line_taps > 0 ? 4 : 16
+        // Tiles at the border reach beyond the image. More than half of the computed outputs have to be real ones.
+        let computed = ck_winograd_tiles(&shape) * outputsPerTile
         return Compute.current.allowsWinograd && shape.channels >= minimumChannels
             && outputs * 2 > computed
     }
@@ -50,7 +62,7 @@ struct Winograd: @unchecked Sendable {
     }
 
     func run() {
-        let panelBytes = positions * shape.channels * 32 * 4
+        let panelBytes = positions * shape.channels * 32 * MemoryLayout<Float>.size
         if !keepsTransform && weights.panelCount * panelBytes <= Self.weightBytes {
             runByTiles()
         } else {
@@ -67,11 +79,12 @@ struct Winograd: @unchecked Sendable {
         Parallel.forEach(panels) { panel in
             transformWeights(panel, into: u.base + panel * channels * 32, plane: weightPlane)
         }
-        let tileBytes = positions * (tileStride + panels * 32) * 4
-        let largest = min(112, max(14, Self.taskBytes / tileBytes / 14 * 14))
-        // Fewer tiles at a time when there would not be enough tasks to share out evenly.
-        let share = (tiles / (4 * Compute.current.threads) + 1) / 2 * 2
-        let size = min(largest, max(8, share))
+        let tileBytes = positions * (tileStride + panels * 32) * MemoryLayout<Float>.size
+        let fittingSteps = max(1, Self.taskBytes / tileBytes / Self.tilesPerStep)
+        let mostTiles = min(Self.tilesPerBlock, fittingSteps * Self.tilesPerStep)
+        // Tasks are small enough that each thread gets about four, but have an even number of tiles, and at least 8.
+        let balancedTiles = (tiles / (4 * Compute.current.threads) + 1) / 2 * 2
+        let size = min(mostTiles, max(8, balancedTiles))
         Parallel.forEach((tiles + size - 1) / size) { task in
             let plane = ck_winograd_plane(size, tileStride)
             let v = TensorStorage(count: positions * plane)
@@ -84,11 +97,13 @@ struct Winograd: @unchecked Sendable {
     }
 
     private func runByPanels() {
-        let (size, parts) = (112, 8)
+        let size = Self.tilesPerBlock
+        // The input transform of each block is divided into this many tasks.
+        let parts = 8
         let plane = ck_winograd_plane(size, tileStride)
         let blockSize = positions * plane
         let blocks = (tiles + size - 1) / size
-        let group = max(1, min(blocks, Self.groupBytes / (blockSize * 4)))
+        let group = max(1, min(blocks, Self.groupBytes / (blockSize * MemoryLayout<Float>.size)))
         let storage = TensorStorage(count: group * blockSize)
         let v = Elements(storage.base)
         let weightPlane = ck_winograd_plane(shape.channels, 32)
@@ -121,7 +136,7 @@ struct Winograd: @unchecked Sendable {
         withExtendedLifetime((storage, kept)) {}
     }
 
-    /// All panels of transformed weights, one behind the other.
+    /// All panels of transformed weights. They are computed on first use and cached, at four times the weights' memory.
     private func keptWeights(plane: Int) -> Tensor {
         weights.transform(Compute.current.tier) {
             let result = Tensor([weights.panelCount, positions * plane])
@@ -143,6 +158,8 @@ struct Winograd: @unchecked Sendable {
         ck_winograd_weights(tier, &shape, weights.panels.pointer + panel * weights.depth * 32, u, plane)
     }
 
+    /// Multiplies `count` transformed tiles from tile `first` on by some panels, transforms the products back, and stores them in
+    /// y.
     private func multiply(
         _ first: Int, _ count: Int, _ panels: Range<Int>, v: UnsafeMutablePointer<Float>, plane: Int,
         u: UnsafeMutablePointer<Float>, weightPlane: Int

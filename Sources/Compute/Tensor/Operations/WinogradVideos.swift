@@ -1,10 +1,14 @@
 import CKernels
 
+/// The values of a transformed 6×6 tile.
+private var tilePositions: Int { 36 }
+
 /// 3×3×3 convolution by Winograd's F(4×4, 3×3) in space: every frame is transformed once, and the products of three
 /// neighbouring frames are summed before the output transform. 108 products for 16 outputs of 27 taps.
 ///
-/// A group of blocks (tiles of a range of frames) is transformed, then a task multiplies one block by the weights of
-/// one panel of output channels.
+/// Input tiles are transformed to V and weights to U. Each of the 36 *positions* of a transformed 6×6 tile is then a matrix
+/// product V · U over the channels; a *plane* is the memory of one position. A *block* is some tiles of a range of frames. `run`
+/// transforms a group of blocks, and each task then multiplies one block by one *panel*: the weights of 32 output channels.
 struct WinogradFrames: @unchecked Sendable {
     private let tier = Compute.current.tier
     private let shape: ck_winograd
@@ -15,9 +19,9 @@ struct WinogradFrames: @unchecked Sendable {
     private let yStride: Int
     private let epilogue: ck_epilogue
 
-    /// Fewest channels for which the transforms pay.
+    /// With fewer channels, the transforms cost more time than they save.
     private static let minimumChannels = 16
-    /// Fewest tiles in all frames of a video for which the larger weights pay.
+    /// With fewer tiles in all frames of a video, reading the larger transformed weights costs more time than is saved.
     private static let minimumTiles = 24
     /// Rows (tiles of all frames) of a block.
     private static let blockRows = 112
@@ -26,7 +30,7 @@ struct WinogradFrames: @unchecked Sendable {
     /// Bytes of transformed tiles in a group.
     private static let groupBytes = 16 << 20
 
-    /// Whether the algorithm pays for videos of this shape; never depends on the batch.
+    /// Whether the algorithm is faster for videos of this shape. The batch size must not matter, or it would change results.
     static func applies(to volume: ck_volume) -> Bool {
         let kernel = (volume.kernel_frames, volume.kernel_height, volume.kernel_width)
         let stride = (volume.stride_frames, volume.stride_height, volume.stride_width)
@@ -36,11 +40,13 @@ struct WinogradFrames: @unchecked Sendable {
         var shape = Self.shape(volume)
         let tiles = ck_winograd_tiles(&shape)
         let outputs = volume.output_height * volume.output_width
-        return Compute.current.allowsWinograd && outputs * 2 > tiles * 16
+        // Each tile computes 16 outputs, and those at the border reach beyond the frame.
+        let areMostOutputsReal = outputs * 2 > tiles * 16
+        return Compute.current.allowsWinograd && areMostOutputsReal
             && tiles * volume.frames >= minimumTiles
     }
 
-    /// That of one frame.
+    /// The shape of the 2-D convolution of one frame.
     static func shape(_ volume: ck_volume) -> ck_winograd {
         ck_winograd(
             height: volume.height, width: volume.width, channels: volume.channels, top: volume.top,
@@ -62,7 +68,7 @@ struct WinogradFrames: @unchecked Sendable {
         let u = transformedWeights()
         let blocks = (0..<videos).flatMap { cut($0) }
         let largest = blocks.map { size(of: $0) }.max() ?? 0
-        let group = max(1, min(blocks.count, Self.groupBytes / (largest * 4)))
+        let group = max(1, min(blocks.count, Self.groupBytes / (largest * MemoryLayout<Float>.size)))
         let storage = TensorStorage(count: group * largest)
         let v = Elements(storage.base)
         let panels = weights.panelCount
@@ -82,8 +88,8 @@ struct WinogradFrames: @unchecked Sendable {
         withExtendedLifetime((storage, u)) {}
     }
 
-    /// A video's tiles, cut to blocks of about `blockRows` rows; cuts along time only where it is long, since frames on
-    /// both sides of one are transformed twice.
+    /// Divides a video's tiles into blocks of about `blockRows` rows. Only long videos are also divided along time, because the
+    /// frames on both sides of such a cut have to be transformed twice.
     private func cut(_ video: Int) -> [Block] {
         var shape = shape
         let tiles = ck_winograd_tiles(&shape)
@@ -116,14 +122,15 @@ struct WinogradFrames: @unchecked Sendable {
     private func transformedWeights() -> Tensor {
         let (plane, tap) = (weightPlane, shape.channels * 32)
         return weights.transform(tier) {
-            let result = Tensor([weights.panelCount, 36 * plane])
+            let result = Tensor([weights.panelCount, tilePositions * plane])
             let (from, to, shape) = (Elements(weights.panels.pointer), Elements(result.pointer), shape)
+            // One task transforms the 9 spatial taps of one of the kernel's 3 frames; a panel has 27 taps.
             Parallel.forEach(weights.panelCount * 3) { task in
                 let (panel, frame) = (task / 3, task % 3)
                 var shape = shape
                 ck_winograd_weights(
                     tier.rawValue, &shape, from.base + (panel * 27 + frame * 9) * tap,
-                    to.base + panel * 36 * plane + frame * tap, plane)
+                    to.base + panel * tilePositions * plane + frame * tap, plane)
             }
             return result
         }
@@ -134,24 +141,25 @@ struct WinogradFrames: @unchecked Sendable {
         ck_winograd_plane((block.inputs(frames).count * block.tiles.count + 1) / 2 * 2, tileStride)
     }
 
-    private func size(of block: Block) -> Int { 36 * plane(block) }
+    private func size(of block: Block) -> Int { tilePositions * plane(block) }
 
     private func transform(_ block: Block, frame: Int, into v: UnsafeMutablePointer<Float>) {
         var shape = shape
-        let each = ck_winograd_tiles(&shape)
+        let tilesPerFrame = ck_winograd_tiles(&shape)
         let row = (frame - block.inputs(frames).lowerBound) * block.tiles.count
         ck_winograd_input(
-            tier.rawValue, &shape, x.base, (block.video * frames + frame) * each + block.tiles.lowerBound,
+            tier.rawValue, &shape, x.base,
+            (block.video * frames + frame) * tilesPerFrame + block.tiles.lowerBound,
             block.tiles.count, v + row * tileStride, tileStride, plane(block))
     }
 
     private func multiply(_ block: Block, panel: Int, u: Tensor, v: UnsafeMutablePointer<Float>) {
         var shape = shape
         let rows = block.frames.count * block.tiles.count
-        let scratch = TensorStorage(count: 36 * ck_winograd_plane((rows + 1) / 2 * 2, 32))
+        let scratch = TensorStorage(count: tilePositions * ck_winograd_plane((rows + 1) / 2 * 2, 32))
         var part = ck_winograd_frames(
             v: v, v_stride: tileStride, v_plane: plane(block),
-            u: u.pointer + panel * 36 * weightPlane, u_plane: weightPlane,
+            u: u.pointer + panel * tilePositions * weightPlane, u_plane: weightPlane,
             video: block.video, frames: frames, first_frame: block.frames.lowerBound,
             last_frame: block.frames.upperBound, first: block.tiles.lowerBound, count: block.tiles.count,
             panel: panel, columns: weights.columns, epilogue: epilogue, y: y.base, y_stride: yStride,
@@ -161,8 +169,10 @@ struct WinogradFrames: @unchecked Sendable {
     }
 }
 
-/// The first convolution of a network, of few channels, by Winograd's algorithm on phase images (see `ck_stem`): for a
-/// 7×7×7 kernel of stride 2 a third of the products.
+/// The first convolution of a network, which has few channels, by Winograd's algorithm (see `ck_stem`).
+///
+/// With stride 2, each frame is first rearranged into a *phase image* of half the size, in which the four pixels of each 2×2
+/// square become channels. A 7×7 kernel is then a 4×4 kernel with stride 1, and needs a third of the products.
 ///
 /// Transformed weights are kept; a task takes a few tiles of all frames through all transforms and products.
 struct StemConvolution: @unchecked Sendable {
@@ -177,10 +187,10 @@ struct StemConvolution: @unchecked Sendable {
 
     /// Bytes of transformed tiles, and of products, of one task.
     private static let taskBytes = 600 << 10
-    /// Outputs along each axis for which the tiles pay.
+    /// The fewest outputs along each axis for which the algorithm is faster.
     private static let smallestSide = 8
 
-    /// Whether the algorithm pays for videos of this shape; never depends on the batch.
+    /// Whether the algorithm is faster for videos of this shape. The batch size must not matter, or it would change results.
     static func applies(to volume: ck_volume) -> Bool {
         let step = volume.stride_height
         let taps = (volume.kernel_height + step - 1) / step
@@ -197,6 +207,7 @@ struct StemConvolution: @unchecked Sendable {
     ) {
         let step = volume.stride_height
         let taps = (volume.kernel_height + step - 1) / step
+        // An input tile of 6×6 gives 6 - taps + 1 outputs along each axis. Phase images are padded to whole tiles.
         let side = 7 - taps
         func extent(_ outputs: Int) -> Int { (outputs + side - 1) / side * side + taps - 1 }
         stem = ck_stem(
@@ -214,7 +225,7 @@ struct StemConvolution: @unchecked Sendable {
         let storage = TensorStorage(count: frames * image + 16)
         let (tiles, row) = (ck_stem_tiles(&stem), ck_stem_row(&stem))
         let (phases, u) = (Elements(storage.base), transformedWeights())
-        let bytesEach = 36 * 4 * max(row, stem.output_frames * 32)
+        let bytesEach = tilePositions * 4 * max(row, stem.output_frames * 32)
         let size = max(1, min(tiles / (4 * Compute.current.threads) + 1, Self.taskBytes / bytesEach))
         let frame = volume.height * volume.width * volume.channels
         for video in 0..<videos {
@@ -237,13 +248,13 @@ struct StemConvolution: @unchecked Sendable {
     private func transformedWeights() -> Tensor {
         let plane = weightPlane
         return weights.transform(tier) {
-            let result = Tensor([weights.panelCount, 36 * plane])
+            let result = Tensor([weights.panelCount, tilePositions * plane])
             let u = Elements(result.pointer)
             Parallel.forEach(weights.panelCount) { panel in
                 var (volume, stem) = (volume, stem)
                 ck_stem_weights(
                     tier.rawValue, &volume, &stem, weights.panels.pointer + panel * weights.depth * 32,
-                    u.base + panel * 36 * plane, plane)
+                    u.base + panel * tilePositions * plane, plane)
             }
             return result
         }
@@ -252,13 +263,14 @@ struct StemConvolution: @unchecked Sendable {
     private func convolve(_ video: Int, _ first: Int, _ count: Int, row: Int, phases: Elements, u: Tensor) {
         var stem = stem
         let plane = ck_winograd_plane((count + 1) / 2 * 2, row)
-        let v = TensorStorage(count: 36 * plane)
+        let v = TensorStorage(count: tilePositions * plane)
         ck_stem_input(tier.rawValue, &stem, phases.base, first, count, v.base, plane)
         let rows = (count * stem.output_frames + 1) / 2 * 2
-        let scratch = TensorStorage(count: 36 * ck_winograd_plane(rows, 32))
+        let scratch = TensorStorage(count: tilePositions * ck_winograd_plane(rows, 32))
         for panel in 0..<weights.panelCount {
             var block = ck_stem_block(
-                v: v.base, v_plane: plane, u: u.pointer + panel * 36 * weightPlane, u_plane: weightPlane,
+                v: v.base, v_plane: plane, u: u.pointer + panel * tilePositions * weightPlane,
+                u_plane: weightPlane,
                 video: video, first: first, count: count, panel: panel, columns: weights.columns,
                 epilogue: epilogue, y: y.base, y_stride: yStride, scratch: scratch.base)
             ck_stem_output(tier.rawValue, &stem, &block)
