@@ -1,7 +1,7 @@
 import CKernels
 import Tensor
 
-/// Reads a set block by block, and keeps the last one.
+/// Reads the feature vectors of a set in blocks of consecutive rows, and caches the block that it read last.
 final class BlockReader {
     let source: any FeatureSource
     private var last: VectorBlock?
@@ -12,7 +12,9 @@ final class BlockReader {
         if let last, last.rows == rows { return last }
         last = nil
         let read = try VectorBlock(source, rows: rows)
-        // A feature that is no number leaves none as the length; large ones may do so, too.
+        // A NaN or infinite feature makes its vector's squared length non-finite, so the lengths are a cheap first test. Very
+        // large features can overflow too, so `requireFinite` looks at the features themselves and throws only for a non-finite
+        // one.
         if !read.norms.allSatisfy(\.isFinite) { try source.requireFinite() }
         last = read
         return read
@@ -21,11 +23,13 @@ final class BlockReader {
 
 /// Some vectors of a set in memory, with their squared lengths.
 struct VectorBlock: Sendable {
-    /// Their numbers in the set.
+    /// Their row indices in the set.
     let rows: Range<Int>
     let width: Int
     let values: [Double]
+    /// `values` in single precision.
     let singles: [Float]
+    /// The squared length of each vector.
     let norms: [Double]
 
     init(_ features: any FeatureSource, rows: Range<Int>) throws {
@@ -44,17 +48,20 @@ struct VectorBlock: Sendable {
     }
 }
 
-/// Squared distances between the vectors of two blocks, |a|² + |b|² − 2·a·b with a·b in single precision, and exact ones
-/// where that leaves something open.
+/// Squared distances between the vectors of two blocks.
+///
+/// They are estimated quickly as |a|² + |b|² − 2·a·b, with all products a·b from one matrix product in single precision. Each
+/// estimate has an error bound. Where that is too large to decide a comparison, callers ask for the `exact` distance.
 struct BlockDistances: Sendable {
     private let first: VectorBlock
     private let second: VectorBlock
-    /// a·b, [first, second].
+    /// a·b, with one row for each vector of `first` and one column for each vector of `second`.
     private let products: [Float]
 
     /// Rows that one thread works on at a time.
     private static let chunkRows = 64
 
+    /// Calls `body` in parallel for consecutive ranges of `0..<count`, and joins the results in order.
     static func perChunk<Element: Sendable>(
         _ count: Int, _ body: @Sendable (Range<Int>) throws -> [Element]
     ) throws -> [Element] {
@@ -67,17 +74,21 @@ struct BlockDistances: Sendable {
         (self.first, self.second) = (first, second)
         let (height, width, columns) = (first.rows.count, second.rows.count, first.width)
         products = Self.filled(height, width) { chunk, target in
-            let left = isSelf ? chunk.lowerBound : 0
+            // A symmetric matrix is computed only from the diagonal to the right.
+            let firstColumn = isSelf ? chunk.lowerBound : 0
             first.singles.withUnsafeBufferPointer { rows in
                 second.singles.withUnsafeBufferPointer { others in
                     Dense.product(
                         rows.baseAddress! + chunk.lowerBound * columns, rows: chunk.count,
-                        others.baseAddress! + left * columns, rows: width - left, columns: columns,
-                        into: target + chunk.lowerBound * width + left, width: width)
+                        others.baseAddress! + firstColumn * columns, rows: width - firstColumn,
+                        columns: columns,
+                        into: target + chunk.lowerBound * width + firstColumn, width: width)
                 }
             }
             guard isSelf else { return }
-            // Other chunks leave these places alone.
+            // Mirror the products to the right of this chunk's diagonal square into the rows below it, where no other chunk
+            // writes. The arguments after the tier are: source, its row stride, its rows and columns, destination, its row
+            // stride.
             ck_transpose(
                 Compute.current.tier.rawValue, target + chunk.lowerBound * width + chunk.upperBound, width,
                 chunk.count, width - chunk.upperBound,
@@ -108,7 +119,7 @@ struct BlockDistances: Sendable {
     ) -> [Float] {
         [Float](unsafeUninitializedCapacity: height * width) { buffer, count in
             nonisolated(unsafe) let start = buffer.baseAddress!
-            // A product prepares the other block anew for every chunk.
+            // Each chunk's matrix product packs the second block again, so chunks are large: about four for each thread.
             let size = max(chunkRows, height / (4 * Compute.current.threads))
             Parallel.forEach((height + size - 1) / size) { chunk in
                 body(chunk * size..<min((chunk + 1) * size, height), start)
@@ -117,7 +128,7 @@ struct BlockDistances: Sendable {
         }
     }
 
-    /// Numbers of the vectors in their sets.
+    /// The row indices that the vectors of the first and of the second block have in their sets.
     var rows: Range<Int> { first.rows }
     var columns: Range<Int> { second.rows }
 
@@ -127,7 +138,7 @@ struct BlockDistances: Sendable {
         private let norm: Double
         private let norms: UnsafePointer<Double>
         private let products: UnsafePointer<Float>
-        private let factor: Double
+        private let relativeError: Double
 
         fileprivate init(
             _ number: Int, _ distances: BlockDistances, _ norms: UnsafePointer<Double>,
@@ -135,14 +146,16 @@ struct BlockDistances: Sendable {
         ) {
             (self.number, norm) = (number, distances.first.norms[number])
             (self.norms, self.products) = (norms, products + number * distances.second.rows.count)
-            factor = 4 * Double(distances.first.width + 4) * 0x1p-24
+            relativeError = 4 * Double(distances.first.width + 4) * 0x1p-24
         }
 
-        /// A squared distance, and how far it can be off: twice 2(D + 4)·2⁻²⁴·(|a|² + |b|²). Wherever that could change an
-        /// order or a comparison, the distance is computed again as a sum of squared differences.
+        /// An estimate of a squared distance, and a bound on its error (`slack`).
+        ///
+        /// For D dimensions, rounding in single precision causes an error of at most 2(D + 4)·2⁻²⁴·(|a|² + |b|²). The slack is
+        /// twice that, for safety.
         func estimate(_ column: Int) -> (value: Double, slack: Double) {
             let norms = norm + norms[column]
-            return (norms - 2 * Double(products[column]), factor * norms)
+            return (norms - 2 * Double(products[column]), relativeError * norms)
         }
     }
 
@@ -154,6 +167,7 @@ struct BlockDistances: Sendable {
         }
     }
 
+    /// The squared distance as a sum of squared differences in double precision.
     func exact(_ row: Int, _ column: Int) -> Double {
         let width = first.width
         return first.values.withUnsafeBufferPointer { left in

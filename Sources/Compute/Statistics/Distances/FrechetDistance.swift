@@ -38,7 +38,7 @@ package struct FrechetDistance: Sendable, Codable, Equatable {
         }
         // The product, its copy and the work of its decomposition.
         try Dense.require(matrices: 3, rows: first.rank, columns: second.rank, for: first.name)
-        meanTerm = zip(first.mean, second.mean).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }
+        meanTerm = Self.squaredDistance(first.mean, second.mean)
         traces = [first.trace, second.trace]
         rootTrace = try Self.rootTrace(first, second)
         counts = [first.count, second.count]
@@ -59,7 +59,9 @@ package struct FrechetDistance: Sendable, Codable, Equatable {
     /// - Throws: `StatisticsError.tooFewVectors`, `.nonFinite`, and the errors for fitted distributions.
     package init(_ first: FeatureMatrix, _ second: FeatureMatrix, divisor: CovarianceDivisor) throws {
         try first.requireSameColumns(as: second)
-        let fitted = try Parallel.map(2) { try FittedGaussian([first, second][$0], divisor: divisor) }
+        let sets = [first, second]
+        let fitted = try Parallel.map(sets.count) { index in try FittedGaussian(sets[index], divisor: divisor)
+        }
         try self.init(fitted[0], fitted[1])
     }
 
@@ -74,18 +76,26 @@ package struct FrechetDistance: Sendable, Codable, Equatable {
         if other.isTriangular, other.dimension == order {
             let covariance = try moments.covariance(divisor)
             let trace = (0..<order).reduce(0) { $0 + covariance[$1 * order + $1] }
-            let squares = try Dense.eigenvalues(
+            let eigenvaluesAscending = try Dense.eigenvalues(
                 of: covariance, between: other.factor, order: order, name: moments.name)
-            let rootTrace = squares.reduce(0) { $0 + $1.squareRoot() }
-            // Each eigenvalue is off by at most about ε times the largest, and usually by a hundredth of that. A negative one
-            // makes this undefined.
-            let error = 0x1p-53 * squares[order - 1] * squares.reduce(0) { $0 + 0.25 / $1 }.squareRoot()
+            let rootTrace = eigenvaluesAscending.reduce(0) { $0 + $1.squareRoot() }
+            // Each eigenvalue w is off by at most about ε = 2⁻⁵³ times the largest one, which changes √w by that error / (2√w).
+            // These errors are added in quadrature. A negative eigenvalue makes `rootTrace` NaN, so that the test below fails.
+            let error =
+                0x1p-53 * eigenvaluesAscending[order - 1]
+                * eigenvaluesAscending.reduce(0) { $0 + 0.25 / $1 }.squareRoot()
             if error <= 1e-10 * rootTrace {
-                let meanTerm = zip(moments.mean, other.mean).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }
+                let meanTerm = squaredDistance(moments.mean, other.mean)
                 return max(0, meanTerm + (trace + other.trace - 2 * rootTrace))
             }
         }
         return try FrechetDistance(FittedGaussian(moments, divisor: divisor), other).value
+    }
+
+    private static func squaredDistance(_ first: [Double], _ second: [Double]) -> Double {
+        var sum = 0.0
+        for (a, b) in zip(first, second) { sum += (a - b) * (a - b) }
+        return sum
     }
 
     private static func rootTrace(_ first: FittedGaussian, _ second: FittedGaussian) throws -> Double {

@@ -6,6 +6,8 @@ import Tensor
 ///     MMD² = Σ_{i≠j} k(xᵢ, xⱼ)/(M(M − 1)) + Σ_{i≠j} k(yᵢ, yⱼ)/(N(N − 1)) − 2·Σ k(xᵢ, yⱼ)/(MN),
 ///     k(a, b) = (a·b/D + 1)³
 ///
+/// A *unit* is the group of rows that belong to one video, and a *block* is a group of units that the jackknife leaves out.
+///
 /// It uses all vectors. If they are independent, the estimate is unbiased: its expected value does not depend on N.
 ///
 /// Range: slightly below zero and above, lower is closer.
@@ -120,11 +122,13 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
             ?? BlockedRows.sides(first, second, BlockJackknife(), (nil, nil))
         let blockOfRow = sides.map(\.blockOfRow)
         let choices = Self.choices(first.rows, second.rows, subsets: subsets, size: size, seed: seed)
-        let pairs =
+        // The estimate needs kernels within the first set, within the second, and between the two.
+        let pairsOfWholeSets =
             Double(first.rows) * Double(first.rows) + Double(second.rows) * Double(second.rows)
             + Double(first.rows) * Double(second.rows)
-        let found =
-            pairs < 3 * Double(subsets) * Double(size) * Double(size)
+        let pairsOfAllSubsets = 3 * Double(subsets) * Double(size) * Double(size)
+        let estimates =
+            pairsOfWholeSets < pairsOfAllSubsets
             ? try PairedSubsets(sides, choices).sums.map { (value: $0.discrepancy() ?? .nan, sums: $0) }
             : try Parallel.map(subsets) { subset in
                 let rows = try (0..<2).map { side in
@@ -135,11 +139,11 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
                 }
                 return Self.estimate(rows[0], rows[1], first.columns)
             }
-        let mean = found.reduce(0) { $0 + $1.value } / Double(subsets)
-        let squares = found.reduce(0) { $0 + ($1.value - mean) * ($1.value - mean) }
+        let mean = estimates.reduce(0) { $0 + $1.value } / Double(subsets)
+        let squares = estimates.reduce(0) { $0 + ($1.value - mean) * ($1.value - mean) }
         (self.mean, self.subsets, subsetSize) = (mean, subsets, size)
         standardDeviation = (squares / Double(subsets)).squareRoot()
-        values = try blocks.flatMap { try KernelSums.values(mean, meanOf: found.map(\.sums), $0) }
+        values = try blocks.flatMap { try KernelSums.values(mean, meanOf: estimates.map(\.sums), $0) }
     }
 
     /// The rows of every subset, of the first set and of the second.
@@ -150,7 +154,7 @@ package struct SubsetKernelDistance: Sendable, Codable, Equatable {
         return (0..<subsets).map { _ in [random.choice(first, size), random.choice(second, size)] }
     }
 
-    /// Of one subset, with its sums by block.
+    /// The estimate of one subset, with its kernel sums by block.
     private static func estimate(_ first: KernelRows, _ second: KernelRows, _ columns: Int)
         -> (value: Double, sums: KernelSums)
     {
@@ -194,14 +198,15 @@ extension BlockedRows {
     }
 }
 
-/// Error and dependence on N of a kernel distance whose values for some blocks of its sets are known.
+/// How far a kernel distance can be trusted: its jackknife error, and how it changes with the size of the first set.
 struct KernelTrust {
     /// Over both sets.
     let jackknife: JackknifeEstimate
     let curve: ExtrapolationCurve?
 
     /// - Parameter sides: the first and the second set.
-    /// - Parameter distance: of those blocks of the two sets; nil where they hold too little.
+    /// - Parameter distance: returns the distance between the given blocks of the two sets, or nil if they have too few vectors.
+    ///   An argument of nil means all blocks of that set.
     /// - Returns: nil where a set has fewer than three units, or holds too little without one of its blocks.
     init?(
         _ sides: [BlockedRows], value: Double,

@@ -2,15 +2,16 @@ import Tensor
 
 /// The kernel sums of many subsets of two sets, from kernels that are each computed once.
 ///
+/// Each of the two sets, called a *side*, is divided into blocks of rows.
 /// With K the kernels between two blocks of rows and m a subset's 0-1 vector over a block, the subset's sum is mᵀKm′. For all
 /// subsets together that is one more, small matrix product.
 struct PairedSubsets {
-    /// Of every subset.
+    /// One entry for each subset.
     let sums: [KernelSums]
 
     /// - Parameter choices: the rows of every subset, by side.
     init(_ sides: [BlockedRows], _ choices: [[[Int]]]) throws {
-        // members[side][block]: [S, rows of the block].
+        // members[side][block] is a matrix [subsets, rows of the block], with 1 where a subset contains a row.
         let members = sides.indices.map { side -> [[Double]] in
             var places = [(block: Int, place: Int)](repeating: (0, 0), count: sides[side].features.rows)
             for (block, rows) in sides[side].blocks.enumerated() {
@@ -25,7 +26,7 @@ struct PairedSubsets {
             }
             return members
         }
-        /// By pair of blocks, then by subset.
+        /// The sums between two sides, as [block][other block][subset]. Within one side, only the upper triangle is filled.
         func pairs(_ one: Int, _ other: Int) throws -> [[[Double]]] {
             try Parallel.map(sides[one].blocks.count) { row in
                 try sides[other].blocks.indices.map { column in
@@ -54,7 +55,7 @@ struct PairedSubsets {
 
     private typealias Side = (set: BlockedRows, block: Int, members: [Double])
 
-    /// Of every subset, over the pairs of two blocks.
+    /// For each subset, the sum of the kernels between its rows in two blocks.
     private static func sums(
         _ first: Side, _ second: Side, subsets: Int, skipsEqualPlaces: Bool
     ) throws -> [Double] {
@@ -89,7 +90,7 @@ struct KernelSums: Sendable {
     /// Whether vectors also count as pairs with themselves.
     private let countsSelf: Bool
 
-    /// Of sets that are read block by block.
+    /// Computes the sums, reading two blocks at a time.
     init(_ first: BlockedRows, _ second: BlockedRows, _ kernel: Kernel) throws {
         countsSelf = kernel.isZeroForEqual
         sizes = [first, second].map { side in side.blocks.map { Double($0.count) } }
@@ -102,7 +103,7 @@ struct KernelSums: Sendable {
         between = try Self.sums(first, second, kernel, isSelf: false)
     }
 
-    /// Of sums that are there.
+    /// Takes sums that have been computed already.
     init(sizes: [[Double]], within: [[[Double]]], between: [[Double]]) {
         (self.sizes, self.within, self.between, countsSelf) = (sizes, within, between, false)
     }
@@ -120,18 +121,18 @@ struct KernelSums: Sendable {
         }
     }
 
-    /// MMD² of those blocks of the first and of the second set, of all where nothing is said; nil where fewer than two
-    /// rows are left of a set.
+    /// MMD² between the given blocks of the two sets; an argument of nil means all blocks. Returns nil if the blocks of a set
+    /// have fewer than two rows.
     func discrepancy(first: [Int]? = nil, second: [Int]? = nil) -> Double? {
         let kept = [first ?? Array(sizes[0].indices), second ?? Array(sizes[1].indices)]
-        let counts = (0..<2).map { place in kept[place].reduce(0) { $0 + sizes[place][$1] } }
+        let counts = (0..<2).map { side in kept[side].reduce(0) { $0 + sizes[side][$1] } }
         guard counts.allSatisfy({ $0 > 1 }) else { return nil }
         var value = 0.0
-        for place in 0..<2 {
-            let total = kept[place].reduce(0) { sum, row in
-                kept[place].reduce(sum) { $0 + within[place][row][$1] }
+        for side in 0..<2 {
+            let total = kept[side].reduce(0) { sum, row in
+                kept[side].reduce(sum) { $0 + within[side][row][$1] }
             }
-            value += total / (counts[place] * (counts[place] - (countsSelf ? 0 : 1)))
+            value += total / (counts[side] * (counts[side] - (countsSelf ? 0 : 1)))
         }
         let cross = kept[0].reduce(0) { sum, row in kept[1].reduce(sum) { $0 + between[row][$1] } }
         return value - 2 * cross / (counts[0] * counts[1])

@@ -1,13 +1,15 @@
-/// Which vectors of two sets lie within the neighbourhoods that the vectors of the other one form, and which still do when
-/// only some blocks of that other set are there.
+/// Finds which vectors of each of two sets lie within a neighbourhood of the other set, for precision and recall.
 ///
-/// The radius of a neighbourhood is the distance to the k-th nearest neighbour in its own set, itself excluded. Blocks
-/// of both sets are read again and again and never held: memory is that of two blocks of rows with their distances, and
-/// about 1 kB for every vector. Distances are decided exactly at the price of a matrix product in single precision.
+/// The *neighbourhood* of a vector is the ball that reaches to its k-th nearest neighbour in its own set. The jackknife needs the
+/// answer for up to 64 subsets of each set, called *variants*, so all of them are computed in one pass, with one bit for each.
+///
+/// Vectors are read in ranges of rows, and only two ranges are in memory at a time, besides about 1 kB for every vector.
+/// Distances are estimated by a matrix product in single precision, and computed exactly only where an estimate is too close to a
+/// radius.
 ///
 /// Cost: (M²/2 + N²/2 + MN)·D operations.
 struct NeighbourhoodCoverage: Sendable {
-    /// A choice of blocks of a set; the first of all variants has all of them.
+    /// The variants of one set. The set is divided into blocks, and each variant keeps some. The first one keeps all.
     struct Variants: Sendable {
         /// The block of every row of the set.
         let blockOfRow: [Int]
@@ -21,7 +23,7 @@ struct NeighbourhoodCoverage: Sendable {
             (self.blockOfRow, self.blockCount, self.kept) = (blockOfRow, blockCount, kept)
         }
 
-        /// The variants that hold a row, a bit each.
+        /// For each row, a mask of the variants that contain it.
         var membership: [UInt64] {
             var masks = [UInt64](repeating: 0, count: blockCount)
             for (variant, blocks) in kept.enumerated() {
@@ -34,24 +36,26 @@ struct NeighbourhoodCoverage: Sendable {
         var choices: [[Bool]] { kept.map { kept in (0..<blockCount).map(kept.contains) } }
     }
 
-    /// By set, of every vector, a bit for every variant of the other set: whether it lies within any of that variant's
-    /// neighbourhoods.
+    /// `masks[set][vector]` has bit v set if the vector lies within any neighbourhood of variant v of the other set.
     let masks: [[UInt64]]
 
     /// - Precondition: every variant has more than `neighbours` vectors.
     init(_ sets: [any FeatureSource], neighbours: Int, _ variants: [Variants]) throws {
         let readers = sets.map(BlockReader.init)
-        let formed = try zip(readers, variants).map { try Neighbourhoods(of: $0, neighbours, $1) }
+        let neighbourhoods = try zip(readers, variants).map { try Neighbourhoods(of: $0, neighbours, $1) }
         var masks = sets.map { [UInt64](repeating: 0, count: $0.rows) }
         for rows in sets[0].rowBlocks {
             let first = try readers[0].block(rows)
             for otherRows in sets[1].rowBlocks {
                 let distances = BlockDistances(first, try readers[1].block(otherRows))
-                for (side, seen) in [distances, distances.transposed].enumerated() {
-                    let (points, centres) = (seen.rows, seen.columns)
+                // The same distances serve both directions: first set against the second's neighbourhoods, and the reverse.
+                for (side, tile) in [distances, distances.transposed].enumerated() {
+                    let (points, centres) = (tile.rows, tile.columns)
                     let known = Array(masks[side][points])
                     let found = try BlockDistances.perChunk(points.count) { chunk in
-                        chunk.map { formed[1 - side].mask(ofPoint: $0, centres, seen, known: known[$0]) }
+                        chunk.map {
+                            neighbourhoods[1 - side].mask(ofPoint: $0, centres, tile, known: known[$0])
+                        }
                     }
                     masks[side].replaceSubrange(points, with: found)
                 }
@@ -63,9 +67,9 @@ struct NeighbourhoodCoverage: Sendable {
 
 /// The neighbourhoods that the vectors of a set form, in every variant that has them.
 private struct Neighbourhoods: Sendable {
-    /// Squared, [vector][variant].
+    /// The squared radii, [vector][variant].
     private let radii: [[Double]]
-    /// The largest of each vector.
+    /// The largest squared radius of each vector in any variant.
     private let widest: [Double]
     /// The variants that have each vector.
     private let membership: [UInt64]
@@ -80,16 +84,16 @@ private struct Neighbourhoods: Sendable {
                 let isSelf = otherRows == rows
                 let distances = BlockDistances(
                     block, isSelf ? block : try reader.block(otherRows), isSelf: isSelf)
-                for seen in isSelf ? [distances] : [distances, distances.transposed] {
-                    let known = Array(nearest[seen.rows])
-                    let found = try BlockDistances.perChunk(seen.rows.count) { chunk in
+                for tile in isSelf ? [distances] : [distances, distances.transposed] {
+                    let known = Array(nearest[tile.rows])
+                    let found = try BlockDistances.perChunk(tile.rows.count) { chunk in
                         chunk.map { row in
-                            var own = known[row]
-                            own.take(seen, row, variants.blockOfRow, isSelf: isSelf, choices)
-                            return own
+                            var updated = known[row]
+                            updated.take(tile, row, variants.blockOfRow, isSelf: isSelf, choices)
+                            return updated
                         }
                     }
-                    nearest.replaceSubrange(seen.rows, with: found)
+                    nearest.replaceSubrange(tile.rows, with: found)
                 }
             }
         }
@@ -100,7 +104,7 @@ private struct Neighbourhoods: Sendable {
         widest = radii.map { $0.reduce(0, max) }
     }
 
-    /// What is known of a point of a block after looking at the neighbourhoods around some centres.
+    /// Adds to the mask `known` the variants in which a point lies within the neighbourhood of one of `centres`.
     func mask(ofPoint point: Int, _ centres: Range<Int>, _ distances: BlockDistances, known: UInt64) -> UInt64
     {
         distances.withRow(point) { row in mask(centres, distances, row, known: known) }
@@ -111,14 +115,15 @@ private struct Neighbourhoods: Sendable {
     ) -> UInt64 {
         var mask = known
         for (index, centre) in centres.enumerated() {
-            let open = membership[centre] & ~mask
-            guard open != 0 else { continue }
+            let undecided = membership[centre] & ~mask
+            guard undecided != 0 else { continue }
             let (estimate, slack) = row.estimate(index)
-            // An estimate that overflowed is no number, and decides nothing.
+            // The true distance is within `slack` of the estimate. The comparisons are negated so that an estimate that
+            // overflowed to NaN leads to the exact distance.
             guard !(estimate > widest[centre] + slack) else { continue }
             var exact: Double?
             for (variant, radius) in radii[centre].enumerated()
-            where open >> UInt64(variant) & 1 == 1 && !(estimate > radius + slack) {
+            where undecided >> UInt64(variant) & 1 == 1 && !(estimate > radius + slack) {
                 if !(estimate < radius - slack) {
                     let distance = exact ?? distances.exact(row.number, index)
                     exact = distance
@@ -142,26 +147,27 @@ private struct Nearest: Sendable {
         distances = [Double](repeating: .infinity, count: blocks * rank)
     }
 
-    /// Looks at the distances of one row of a block.
+    /// Records the distances in one row of a tile. A first pass uses estimates to find the vectors that may be among the nearest,
+    /// and only their distances are then computed exactly.
     ///
     /// - Parameter choices: by variant, whether it has each block.
     mutating func take(
-        _ seen: BlockDistances, _ row: Int, _ blockOfRow: [Int], isSelf: Bool, _ choices: [[Bool]]
+        _ tile: BlockDistances, _ row: Int, _ blockOfRow: [Int], isSelf: Bool, _ choices: [[Bool]]
     ) {
-        seen.withRow(row) { estimates in
-            // Distances that hold whatever the estimates are off by, and the vectors that may be nearer.
+        tile.withRow(row) { estimates in
+            // Upper bounds of the nearest distances, and the vectors whose lower bounds do not exceed them.
             var limits = self
             var candidates: [(index: Int, block: Int, atLeast: Double)] = []
             blockOfRow.withUnsafeBufferPointer { blocks in
-                for index in 0..<seen.columns.count where !isSelf || index != row {
-                    let block = blocks[seen.columns.lowerBound + index]
+                for index in 0..<tile.columns.count where !isSelf || index != row {
+                    let block = blocks[tile.columns.lowerBound + index]
                     let (estimate, slack) = estimates.estimate(index)
                     guard !(estimate - slack > limits.distances[(block + 1) * rank - 1]) else { continue }
                     candidates.append((index, block, estimate - slack))
                     limits.take(estimate + slack, of: block)
                 }
             }
-            // The largest distance that a vector of each block may have to count: as a radius of any variant.
+            // For each block, the largest radius among the variants that keep it. Vectors beyond that cannot matter.
             var largest = [Double](repeating: 0, count: distances.count / rank)
             for (choice, radius) in zip(choices, limits.distances(rank: rank, in: choices)) {
                 for (block, isKept) in choice.enumerated() where isKept {
@@ -169,11 +175,12 @@ private struct Nearest: Sendable {
                 }
             }
             for (index, block, atLeast) in candidates where !(atLeast > largest[block]) {
-                take(seen.exact(row, index), of: block)
+                take(tile.exact(row, index), of: block)
             }
         }
     }
 
+    /// Inserts a distance into the sorted list of its block, if it is among the `rank` smallest.
     private mutating func take(_ distance: Double, of block: Int) {
         var place = (block + 1) * rank - 1
         guard distance < distances[place] else { return }

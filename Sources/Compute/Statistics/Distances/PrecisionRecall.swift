@@ -54,31 +54,37 @@ package struct PrecisionRecall: Sendable, Codable, Equatable {
         for features in [generated, real] {
             try features.requireRows(neighbours + 1, for: "a neighbour of rank \(neighbours)")
         }
-        let ours = CutSet(source: BlockedRows(generated, units.generated, jackknife), least: neighbours + 1)
-        let theirs = CutSet(source: BlockedRows(real, units.real, jackknife), least: neighbours + 1)
+        let generatedSet = BlockedSet(
+            source: BlockedRows(generated, units.generated, jackknife), fewestVectors: neighbours + 1)
+        let realSet = BlockedSet(
+            source: BlockedRows(real, units.real, jackknife), fewestVectors: neighbours + 1)
         let coverage = try NeighbourhoodCoverage(
             [generated, real], neighbours: neighbours,
-            [ours.variants(withSubsamples: true), theirs.variants(withSubsamples: false)])
-        let (made, found) = (coverage.masks[0], coverage.masks[1])
-        let (precision, recall) = (ours.share(made), theirs.share(found))
+            [generatedSet.variants(withSubsamples: true), realSet.variants(withSubsamples: false)])
+        // Each vector has a mask. Bit i says whether it lies within the neighbourhoods of subset i of the other set, and subset 0
+        // is that whole set.
+        let (generatedMasks, realMasks) = (coverage.masks[0], coverage.masks[1])
+        let (precision, recall) = (generatedSet.share(generatedMasks), realSet.share(realMasks))
         (self.precision, self.recall, self.neighbours) = (precision, recall, neighbours)
-        coveredGenerated = made.map { $0 & 1 == 1 }
-        coveredReal = found.map { $0 & 1 == 1 }
+        coveredGenerated = generatedMasks.map { $0 & 1 == 1 }
+        coveredReal = realMasks.map { $0 & 1 == 1 }
         fScore = Self.fScore(precision: precision, recall: recall)
         precisionTrust = Trust(
-            jackknife: Self.combined(ours.countedJackknife(made), theirs.formingJackknife(made, of: ours)),
-            curve: try ours.countedCurve(made))
+            jackknife: Self.combined(
+                generatedSet.countedJackknife(generatedMasks),
+                realSet.formingJackknife(generatedMasks, of: generatedSet)),
+            curve: try generatedSet.countedCurve(generatedMasks))
         recallTrust = Trust(
             jackknife: Self.combined(
-                ours.formingJackknife(found, of: theirs), theirs.countedJackknife(found)),
-            curve: try ours.formingCurve(found, of: theirs))
+                generatedSet.formingJackknife(realMasks, of: realSet), realSet.countedJackknife(realMasks)),
+            curve: try generatedSet.formingCurve(realMasks, of: realSet))
     }
 
-    private static func combined(_ ours: JackknifeEstimate?, _ theirs: JackknifeEstimate?)
+    private static func combined(_ first: JackknifeEstimate?, _ second: JackknifeEstimate?)
         -> JackknifeEstimate?
     {
-        guard let ours, let theirs else { return nil }
-        return ours.combined(with: theirs)
+        guard let first, let second else { return nil }
+        return first.combined(with: second)
     }
 }
 
@@ -98,8 +104,9 @@ extension PrecisionRecall {
         try generated.requireSameColumns(as: real)
         try Dense.require(for: generated.name)
         let sets = blocks.rows([generated, real], units: units).map {
-            CutSet(source: $0, least: neighbours + 1)
+            BlockedSet(source: $0, fewestVectors: neighbours + 1)
         }
+        // The first choice omits nothing. The others omit each block, and then each pair of neighbouring blocks.
         let choices = ([[]] + blocks.omissions).map { blocks.remaining(without: $0) }
         guard sets.allSatisfy({ choices.allSatisfy($0.isLargeEnough) }) else { return nil }
         let variants = sets.map {
@@ -120,11 +127,14 @@ extension PrecisionRecall {
     }
 }
 
-/// A set cut into blocks of whole units, with the choices of blocks that an error and a curve ask for.
-private struct CutSet: Sendable {
+/// A set divided into blocks of whole videos, with the subsets of blocks (*variants*) that the jackknife and the size curve need.
+///
+/// A set has two roles. Its vectors are *counted* if they lie within the other set's neighbourhoods, and it is *forming* the
+/// neighbourhoods for the other set's vectors. In precision, the generated set is counted and the real one is forming.
+private struct BlockedSet: Sendable {
     let source: BlockedRows
-    /// Vectors without which there are no neighbourhoods.
-    let least: Int
+    /// A subset needs k + 1 vectors, so that each has a k-th neighbour.
+    let fewestVectors: Int
 
     private var blocks: [[Int]] { source.blocks }
     private var all: [Int] { Array(blocks.indices) }
@@ -134,10 +144,11 @@ private struct CutSet: Sendable {
     }
 
     func isLargeEnough(_ kept: [Int]) -> Bool {
-        kept.reduce(0) { $0 + blocks[$1].count } >= least
+        kept.reduce(0) { $0 + blocks[$1].count } >= fewestVectors
     }
 
-    /// All blocks; then all but one each, where every such choice is large enough; then sub-samples, likewise.
+    /// The whole set, then the set without each block, then the subsets of the size curve. Each of the last two groups is left
+    /// out if one of its subsets is too small.
     func variants(withSubsamples: Bool) -> NeighbourhoodCoverage.Variants {
         NeighbourhoodCoverage.Variants(
             blockOfRow: source.blockOfRow, blockCount: blocks.count,
@@ -149,7 +160,9 @@ private struct CutSet: Sendable {
         return [all] + groups.flatMap { group in group.allSatisfy(isLargeEnough) ? group : [] }
     }
 
-    /// The share of vectors, of all or of those of some blocks, whose bit of that variant is set.
+    /// The fraction of this set's vectors that lie within the neighbourhoods of one variant of the other set.
+    ///
+    /// - Parameter kept: the blocks whose vectors are counted; nil for all.
     func share(_ masks: [UInt64], variant: Int = 0, of kept: [Int]? = nil) -> Double {
         let bit = UInt64(1) << UInt64(variant)
         guard let kept else { return Double(masks.count { $0 & bit != 0 }) / Double(masks.count) }
@@ -158,7 +171,7 @@ private struct CutSet: Sendable {
         return Double(inside) / Double(max(1, rows))
     }
 
-    /// Of a share of this set's vectors, leaving out this set's blocks.
+    /// The jackknife over this set's blocks, where this set is the counted one.
     func countedJackknife(_ masks: [UInt64]) -> JackknifeEstimate? {
         guard blocks.count > 1 else { return nil }
         return JackknifeEstimate(
@@ -166,8 +179,8 @@ private struct CutSet: Sendable {
             sizes: source.unitCounts)
     }
 
-    /// Of a share of the other set's vectors, leaving out this set's neighbourhoods.
-    func formingJackknife(_ masks: [UInt64], of counted: CutSet) -> JackknifeEstimate? {
+    /// The jackknife over this set's blocks, where this set forms the neighbourhoods. Variant 1 + b is the set without block b.
+    func formingJackknife(_ masks: [UInt64], of counted: BlockedSet) -> JackknifeEstimate? {
         guard blocks.count > 1, deletions.allSatisfy(isLargeEnough) else { return nil }
         let without = deletions.indices.map { counted.share(masks, variant: 1 + $0) }
         return JackknifeEstimate(
@@ -182,13 +195,14 @@ private struct CutSet: Sendable {
         }
     }
 
-    func formingCurve(_ masks: [UInt64], of counted: CutSet) throws -> ExtrapolationCurve? {
+    func formingCurve(_ masks: [UInt64], of counted: BlockedSet) throws -> ExtrapolationCurve? {
         let choices = choices(withSubsamples: true)
         return try ifLargeEnough {
             try SizeExtrapolation().curve(set: source.features.name, blocks: source.unitCounts) { kept in
                 guard let variant = choices.firstIndex(of: kept) else {
                     throw StatisticsError.tooFewVectors(
-                        set: source.features.name, purpose: "neighbourhoods", needed: least, found: least - 1)
+                        set: source.features.name, purpose: "neighbourhoods", needed: fewestVectors,
+                        found: fewestVectors - 1)
                 }
                 return counted.share(masks, variant: variant)
             }

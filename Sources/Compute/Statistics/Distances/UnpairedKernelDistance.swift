@@ -54,7 +54,8 @@ package struct UnpairedKernelDistance {
         _ set: Side, _ reference: Side, kernel: Kernel, blocks: SampleBlocks, onlyIfPaired: Bool = true
     ) throws -> BlockValues? {
         let partners = set.groups.partners(in: reference.groups)
-        guard !onlyIfPaired || 2 * partners.count(where: { $0 != nil }) >= partners.count else { return nil }
+        let isAtLeastHalfPaired = 2 * partners.count(where: { $0 != nil }) >= partners.count
+        guard !onlyIfPaired || isAtLeastHalfPaired else { return nil }
         let rows = try zip([set, reference], blocks.videos).map(Self.rows)
         let columns = set.features.columns
         let sums = Parallel.map(3) { part in

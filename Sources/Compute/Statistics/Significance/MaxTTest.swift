@@ -221,10 +221,13 @@ extension MaxTTest {
         return hits > 1 ? share : min(share, 2 * Double(count) * exp(-statistic * statistic / 2))
     }
 
-    /// Student's interval, lengthened on the side of a long tail by the first Cornish-Fisher term (Johnson, 1978). Few pairs of
-    /// rates differ, often none, so each side gets one more win.
+    /// Student's interval, lengthened on the side of a long tail by the first Cornish-Fisher term (Johnson, 1978).
+    ///
+    /// With scores of 0 or 1 (rates), few pairs differ, and often none, which would give an interval without width. One
+    /// artificial win of each model is therefore added.
     private func interval(of differences: [[Double]], areOfRates: Bool) -> Interval? {
-        guard let mean = ClusteredMean(differences + (areOfRates ? [[1], [-1]] : [])) else { return nil }
+        let artificialWins: [[Double]] = areOfRates ? [[1], [-1]] : []
+        guard let mean = ClusteredMean(differences + artificialWins) else { return nil }
         let deviations = mean.clusters.map(\.deviation)
         let critical =
             deviations.count == clusterCount ? usualCriticalValue : criticalValue(clusters: deviations.count)

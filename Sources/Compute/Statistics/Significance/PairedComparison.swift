@@ -162,7 +162,9 @@ package struct EffectSize: Sendable, Codable, Equatable {
         standardised = summary.flatMap { summary in
             summary.standardDeviation.flatMap { $0 > 0 ? summary.mean / $0 : nil }
         }
-        superiority = all.reduce(0) { $0 + ($1 > 0 ? 1 : $1 == 0 ? 0.5 : 0) } / Double(all.count)
+        let wins = Double(all.count { $0 > 0 })
+        let ties = Double(all.count { $0 == 0 })
+        superiority = (wins + ties / 2) / Double(all.count)
     }
 }
 

@@ -48,7 +48,7 @@ package struct SampleBlocks: Sendable {
     package static let minimumSamples = 4
     /// Blocks of a large set.
     private static let usualCount = 20
-    /// Precision and recall have 64 bits for the whole set, the blocks and their pairs.
+    /// Precision and recall use a 64-bit mask with one bit for the whole set, each block and each pair: 1 + 2 × 31 bits.
     private static let maximumCount = 31
 
     /// Number of blocks, g.
@@ -66,18 +66,20 @@ package struct SampleBlocks: Sendable {
         guard samples >= Self.minimumSamples else { return nil }
         let sets = reference.map { Self.aligned(set, $0) } ?? [set]
         let smallest = sets.map(\.count).min() ?? 0
+        // Each block takes the same fraction of both sets: about a twentieth, and at least one sample of the smaller set.
         let share = Double(max(1, smallest / Self.usualCount)) / Double(smallest)
-        let sizes = sets.map { set in
+        let blockSizes = sets.map { set in
             min(Int((share * Double(set.count)).rounded()), set.count / Self.minimumSamples)
         }
-        let count = zip(sets, sizes).reduce(Self.maximumCount) { min($0, $1.0.count / $1.1) }
-        videos = zip(sets, sizes).map { set, size in
+        let fittingCounts = zip(sets, blockSizes).map { set, size in set.count / size }
+        let count = fittingCounts.reduce(Self.maximumCount, min)
+        videos = zip(sets, blockSizes).map { set, size in
             var random = SplitMix64(seed: 0)
             let order = random.permutation(set.count)
             let blocks = (0..<count).map { set.videos(of: order[$0 * size..<($0 + 1) * size]) }
             return blocks + [set.videos(of: order[(count * size)...])]
         }
-        let fractions = zip(sets, sizes).map { Double($1) / Double($0.count) }
+        let fractions = zip(sets, blockSizes).map { set, size in Double(size) / Double(set.count) }
         fraction = fractions.reduce(0, +) / Double(sets.count)
         self.count = count
         self.sets = sets
@@ -85,13 +87,16 @@ package struct SampleBlocks: Sendable {
 
     /// Lists both sets by the same names if they share most of them, as when a few videos failed.
     private static func aligned(_ set: SampleGroups, _ reference: SampleGroups) -> [SampleGroups] {
-        let ours = set.names.compactMap { $0 }
-        let theirs = reference.names.compactMap { $0 }
-        guard ours.count == set.count, theirs.count == reference.count else { return [set, reference] }
-        let known = Set(ours)
-        let all = ours + theirs.filter { !known.contains($0) }
-        let shared = ours.count + theirs.count - all.count
-        guard 3 * shared >= 2 * all.count else { return [set, reference] }
+        let setNames = set.names.compactMap { $0 }
+        let referenceNames = reference.names.compactMap { $0 }
+        guard setNames.count == set.count, referenceNames.count == reference.count else {
+            return [set, reference]
+        }
+        let known = Set(setNames)
+        let all = setNames + referenceNames.filter { !known.contains($0) }
+        let shared = setNames.count + referenceNames.count - all.count
+        let shareTwoThirds = 3 * shared >= 2 * all.count
+        guard shareTwoThirds else { return [set, reference] }
         return [set.aligned(to: all), reference.aligned(to: all)]
     }
 
@@ -122,18 +127,20 @@ package struct SampleBlocks: Sendable {
         _ value: Double, summary: @Sendable (Int) throws -> Summary,
         without statistic: @Sendable ([Summary]) throws -> Double
     ) throws -> BlockValues? {
-        let lanes = min(Compute.current.threads, count)
+        let taskCount = min(Compute.current.threads, count)
         return try ifLargeEnough {
-            let results = try Parallel.map(lanes) { lane in
-                let blocks = lane * count / lanes..<(lane + 1) * count / lanes
-                var own = try summary(blocks.lowerBound)
+            let results = try Parallel.map(taskCount) { task in
+                let blocks = task * count / taskCount..<(task + 1) * count / taskCount
+                var current = try summary(blocks.lowerBound)
                 return try blocks.map { block in
                     let next = try summary((block + 1) % count)
-                    defer { own = next }
-                    return [try statistic([own]), try statistic([own, next])]
+                    defer { current = next }
+                    return (
+                        withoutBlock: try statistic([current]), withoutPair: try statistic([current, next])
+                    )
                 }
             }.joined()
-            return values(value, results: results.map { $0[0] } + results.map { $0[1] })
+            return values(value, results: results.map(\.withoutBlock) + results.map(\.withoutPair))
         }
     }
 
@@ -155,12 +162,13 @@ package struct SampleBlocks: Sendable {
     package func curve(
         _ extrapolation: SizeExtrapolation, distance: @Sendable ([[Int]]) throws -> Double
     ) throws -> ExtrapolationCurve? {
-        let own = sets[0]
+        let mainSet = sets[0]
         return try ifLargeEnough {
-            try extrapolation.curve(set: "", blocks: own.videos.map(\.count)) { samples in
+            try extrapolation.curve(set: "", blocks: mainSet.videos.map(\.count)) { samples in
                 let kept = Set(samples)
+                // A sample of the reference is kept if the sample at the same relative position of the main set is.
                 let videos = sets.map { set in
-                    set.videos(of: (0..<set.count).filter { kept.contains($0 * own.count / set.count) })
+                    set.videos(of: (0..<set.count).filter { kept.contains($0 * mainSet.count / set.count) })
                 }
                 return try distance(videos)
             }

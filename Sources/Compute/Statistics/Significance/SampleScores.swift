@@ -116,10 +116,14 @@ extension SampleScores {
         let ours = try Rows(set)
         let theirs = try Rows(reference)
         let parts = [(ours, theirs), (ours, ours), (theirs, theirs)]
-        let sums = Parallel.map(parts.count) { Self.sums(parts[$0].0, parts[$0].1, clusters, kernel) }
+        let sums = Parallel.map(parts.count) { index in
+            let (left, right) = parts[index]
+            return Self.sums(left, right, clusters, kernel)
+        }
+        let (between, withinSet, withinReference) = (sums[0], sums[1], sums[2])
 
         // For each sample: the sum of its terms with all samples of other groups, and the number of these.
-        let rows = samples.indices.map { sums[0][$0] - (sums[1][$0] + sums[2][$0]) / 2 }
+        let rows = samples.indices.map { between[$0] - (withinSet[$0] + withinReference[$0]) / 2 }
         let sizes = Self.sizes(of: clusters)
         let partners = clusters.map { Double(samples.count) - sizes[$0] }
         let pairs = partners.reduce(0, +)
