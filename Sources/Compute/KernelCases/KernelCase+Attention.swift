@@ -1,6 +1,11 @@
 import Foundation
 import Tensor
 
+/// Test and benchmark cases for attention.
+///
+/// Each case makes seeded inputs and returns a `KernelWork` with two closures. The first runs the operation on a range of the
+/// batch; `given` marks its inputs, so that it can also be recorded as a graph for a GPU. The second, `reference`, computes the
+/// expected output element at a flat index in double precision. `place` splits such an index into the coordinates of all axes.
 extension KernelCase {
     /// Multi-head attention of T queries over keys of one or more segments, heads of `size` columns.
     static func multiHead(
@@ -73,6 +78,7 @@ extension KernelCase {
                 }
                 var sources = (0..<frames).map { source($0, at[2], at[3]) }
                 if window {
+                    // The 3×3 neighbourhood in the first frame, without its centre.
                     for place in 0..<9 where place != 4 {
                         sources.append(source(0, at[2] + place / 3 - 1, at[3] + place % 3 - 1))
                     }
@@ -133,17 +139,20 @@ private func attended(_ queries: Tensor, _ index: Int, size: Int, _ sources: [So
     }
     let highest = scores.max()!
     let weights = scores.map { exp($0 - highest) }
-    return zip(sources, weights).reduce(0) { $0 + $1.0.values.at($1.0.value + column) * $1.1 }
-        / weights.reduce(0, +)
+    let weightedSum = zip(sources, weights).reduce(0.0) { sum, pair in
+        let (source, weight) = pair
+        return sum + source.values.at(source.value + column) * weight
+    }
+    return weightedSum / weights.reduce(0, +)
 }
 
 /// The kinds of bias that attention takes.
 enum BiasKind: Sendable {
-    /// `groups` tables of terms a head, query and key; the keys that tables after the first hide are -∞.
+    /// `groups` tables with a term for each head, query and key. Table g hides the keys whose index modulo `groups` is below g.
     case windows(groups: Int)
-    /// A mask a key, a table an entry, which hides all keys before the last third.
+    /// One mask for each batch entry, which hides all keys before the last third.
     case padding
-    /// A term a key's row and one its column, on a grid of `width` columns.
+    /// The keys form a grid of `width` columns, and each has one term for its row and one for its column.
     case grid(width: Int)
 
     /// A bias for a kernel case, and its terms by the definition.

@@ -1,6 +1,12 @@
 import Foundation
 import Tensor
 
+/// Test and benchmark cases for normalisations and element-wise operations.
+///
+/// Each case makes seeded inputs and returns a `KernelWork` with two closures. The first runs the operation on a range of the
+/// batch; `given` marks its inputs, so that it can also be recorded as a graph for a GPU. The second, `reference`, computes the
+/// expected output element at a flat index in double precision. `bytes` is the memory traffic: 4 bytes for each element of
+/// every input and of the output.
 extension KernelCase {
     /// Group normalisation with an activation over `[B, pixels, C]`; values have a mean of `offset`.
     static func groupNorm(
@@ -11,7 +17,7 @@ extension KernelCase {
             name: "group norm",
             shape: "\(samples)×\(pixels)×\(channels) \(activation)" + (offset == 0 ? "" : " about \(offset)"),
             bytes: 8 * Double(samples * pixels * channels), tolerance: offset == 0 ? 5e-7 : 5e-6,
-            // Others take the mean in Float32.
+            // Other devices compute the mean in Float32, which loses digits if the mean is large.
             graphTolerance: offset == 0 ? 1e-6 : 2e-5, hasLargeMean: offset != 0
         ) {
             let x = Values.tensor([samples, pixels, channels], seed: 30, offset: offset)
@@ -54,7 +60,7 @@ extension KernelCase {
         KernelCase(
             name: "layer norm", shape: "\(rows)×\(width)" + (offset == 0 ? "" : " about \(offset)"),
             bytes: 8 * Double(rows * width), tolerance: 3e-7,
-            // Others take the mean in Float32.
+            // Other devices compute the mean in Float32, which loses digits if the mean is large.
             graphTolerance: offset == 0 ? 1e-6 : 1e-5, hasLargeMean: offset != 0
         ) {
             let x = Values.tensor([rows, width], seed: 33, offset: offset)
@@ -92,7 +98,8 @@ extension KernelCase {
     /// An activation over values in (-8, 8).
     static func activation(_ activation: Activation, _ rows: Int, _ width: Int) -> KernelCase {
         pointwise("\(activation)", rows, width, operands: 1, scale: 8, tolerance: 2e-7) {
-            $0[0].activated(activation)
+            inputs in
+            inputs[0].activated(activation)
         } reference: { x, _ in
             exact(activation, x)
         }
@@ -100,36 +107,42 @@ extension KernelCase {
 
     static func addition(_ rows: Int, _ width: Int) -> KernelCase {
         pointwise("add", rows, width, tolerance: 1e-7) {
-            $0[0] + $0[1]
-        } reference: {
-            $0 + $1
+            inputs in
+            inputs[0] + inputs[1]
+        } reference: { x, z in
+            x + z
         }
     }
 
     static func mixture(_ rows: Int, _ width: Int) -> KernelCase {
         pointwise("mix", rows, width, tolerance: 2e-7) {
-            .mix($0[0], $0[1], weight: 0.3)
-        } reference: {
-            Double(Float(0.3)) * $0 + (1 - Double(Float(0.3))) * $1
+            inputs in
+            .mix(inputs[0], inputs[1], weight: 0.3)
+        } reference: { x, z in
+            Double(Float(0.3)) * x + (1 - Double(Float(0.3))) * z
         }
     }
 
-    /// `(1 - z) x + z q` and `x · z` over rows whose z are columns of a wider tensor.
+    /// The gates of a GRU: `(1 - z) x + z q` or, with `product`, `x · z`. The gate z is a range of columns of a wider tensor.
     static func gatedMixture(_ rows: Int, _ width: Int, product: Bool = false) -> KernelCase {
         KernelCase(
             name: product ? "gate product" : "gate mixture", shape: "\(rows)×\(width)",
             bytes: (product ? 12 : 16) * Double(rows * width), tolerance: 2e-7
         ) {
             let (x, q) = (Values.tensor([rows, width], seed: 58), Values.tensor([rows, width], seed: 59))
-            let gate = Values.tensor([rows, 2 * width + 3], seed: 60)
+            // The mixture reads its gate from column 3 on, and the product from column `width` on.
+            let mixtureColumn = 3
+            let gateWidth = 2 * width + mixtureColumn
+            let gate = Values.tensor([rows, gateWidth], seed: 60)
             return KernelWork(batch: rows) {
                 product
                     ? given(x[$0]).multiplied(by: given(gate[$0]), from: width)
-                    : given(x[$0]).mixed(with: given(q[$0]), gate: given(gate[$0]), from: 3)
+                    : given(x[$0]).mixed(with: given(q[$0]), gate: given(gate[$0]), from: mixtureColumn)
             } reference: { index in
-                let (column, row) = (index % width, index / width * (2 * width + 3))
-                if product { return x.at(index) * gate.at(row + width + column) }
-                let z = gate.at(row + 3 + column)
+                let column = index % width
+                let rowStart = index / width * gateWidth
+                if product { return x.at(index) * gate.at(rowStart + width + column) }
+                let z = gate.at(rowStart + mixtureColumn + column)
                 return (1 - z) * x.at(index) + z * q.at(index)
             }
         }
@@ -147,7 +160,8 @@ extension KernelCase {
                 given(x[$0]).transposed([0, 3, 1, 2])
             } reference: { index in
                 let at = place(index, [channels, pixels])
-                return x.at((at[0] * pixels + at[2]) * channels + at[1])
+                let (image, channel, pixel) = (at[0], at[1], at[2])
+                return x.at((image * pixels + pixel) * channels + channel)
             }
         }
     }
@@ -155,10 +169,12 @@ extension KernelCase {
 
 /// `(x[index] - mean) / √(variance + 1e-5)` over the pixels and the `size` channels of a group in `[…, pixels, C]`.
 private func normalised(_ x: Tensor, _ index: Int, _ size: Int, pixels: Int) -> Double {
-    let (channels, first) = (x.width, index / x.width / pixels * pixels)
-    let group = index % channels / size * size
-    let values = (first..<first + pixels).flatMap { pixel in
-        (group..<group + size).map { x.at(pixel * channels + $0) }
+    let channels = x.width
+    // Both are rounded down, to the start of the element's image and of its group of channels.
+    let firstPixel = index / channels / pixels * pixels
+    let firstChannel = index % channels / size * size
+    let values = (firstPixel..<firstPixel + pixels).flatMap { pixel in
+        (firstChannel..<firstChannel + size).map { x.at(pixel * channels + $0) }
     }
     let mean = values.reduce(0, +) / Double(values.count)
     let variance = values.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / Double(values.count)

@@ -1,6 +1,11 @@
 import Foundation
 import Tensor
 
+/// Test and benchmark cases for linear layers, convolutions and pooling.
+///
+/// Each case makes seeded inputs and returns a `KernelWork` with two closures. The first runs the operation on a range of the
+/// batch; `given` marks its inputs, so that it can also be recorded as a graph for a GPU. The second, `reference`, computes the
+/// expected output element at a flat index in double precision. `place` splits such an index into the coordinates of all axes.
 extension KernelCase {
     /// `y = activation(x Wᵀ + b) + residual`, x `[M, K]`, W `[N, K]`.
     static func linear(
@@ -50,13 +55,15 @@ extension KernelCase {
             padding: .explicit(
                 before: Extent3D(0, padding.top, padding.left),
                 after: Extent3D(0, padding.bottom, padding.right)))
-        let sizes = [[3, 3], [1, 3], [3, 1], [1, 5], [5, 1]]
+        // Winograd's algorithm has larger rounding errors.
+        let winogradSizes = [[3, 3], [1, 3], [3, 1], [1, 5], [5, 1]]
         return convolution(
             "conv \(height)×\(width)" + (stride == 1 ? "" : "/\(stride)"), shape, to: outputs, window,
             ending: name(activation) + (residual ? " + residual" : "")
                 + (outer == .none ? "" : ", \(outer)") + (slopes ? ", slopes" : "")
                 + (keepsTransform ? ", kept" : ""),
-            tolerance: stride == 1 && sizes.contains([height, width]) ? 4e-6 : 1e-6, hasResidual: residual
+            tolerance: stride == 1 && winogradSizes.contains([height, width]) ? 4e-6 : 1e-6,
+            hasResidual: residual
         ) { weight, bias, factors in
             let layer = Convolution2D(
                 weight: weight.reshaped([outputs, shape[3], height, width]), bias: bias, stride: stride,
@@ -145,15 +152,16 @@ extension KernelCase {
                 layer(given(x[$0]))
             } reference: { index in
                 let at = place(index, [2 * height, 2 * width, outputs])
-                var sum = bias.at(at[3])
+                let (image, row, column, output) = (at[0], at[1], at[2], at[3])
+                var sum = bias.at(output)
                 // Input y reaches output 2y - 1 + tap.
                 for pixel in 0..<height * width {
-                    let (tapY, tapX) = (at[1] + 1 - 2 * (pixel / width), at[2] + 1 - 2 * (pixel % width))
+                    let (tapY, tapX) = (row + 1 - 2 * (pixel / width), column + 1 - 2 * (pixel % width))
                     guard 0..<4 ~= tapY, 0..<4 ~= tapX else { continue }
                     for channel in 0..<channels {
                         sum +=
-                            x.at((at[0] * height * width + pixel) * channels + channel)
-                            * weight.at(((channel * outputs + at[3]) * 4 + tapY) * 4 + tapX)
+                            x.at((image * height * width + pixel) * channels + channel)
+                            * weight.at(((channel * outputs + output) * 4 + tapY) * 4 + tapX)
                     }
                 }
                 return sum
@@ -245,19 +253,21 @@ private struct Places: Sendable {
         let at = place(index, [grid.frames, grid.height, grid.width])
         let (kernel, stride) = (window.kernel, window.stride)
         let start = (
-            at[1] * stride.frames - before(\.frames, shape[1]),
-            at[2] * stride.height - before(\.height, shape[2]),
-            at[3] * stride.width - before(\.width, shape[3])
+            frame: at[1] * stride.frames - before(\.frames, shape[1]),
+            row: at[2] * stride.height - before(\.height, shape[2]),
+            column: at[3] * stride.width - before(\.width, shape[3])
         )
         for tap in 0..<taps {
-            let frame = start.0 + tap / kernel.width / kernel.height
-            let (row, column) = (start.1 + tap / kernel.width % kernel.height, start.2 + tap % kernel.width)
+            let frame = start.frame + tap / kernel.width / kernel.height
+            let (row, column) = (
+                start.row + tap / kernel.width % kernel.height, start.column + tap % kernel.width
+            )
             guard 0..<shape[1] ~= frame, 0..<shape[2] ~= row, 0..<shape[3] ~= column else { continue }
             body(((at[0] * shape[1] + frame) * shape[2] + row) * shape[3] + column, tap)
         }
     }
 
-    /// Places before the data on an axis.
+    /// The padding before the data on an axis.
     private func before(_ axis: KeyPath<Extent3D, Int>, _ size: Int) -> Int {
         if case .explicit(let before, _) = window.padding { return before[keyPath: axis] }
         let (taps, step) = (window.kernel[keyPath: axis], window.stride[keyPath: axis])

@@ -1,6 +1,11 @@
 import Foundation
 import Tensor
 
+/// Test and benchmark cases for resizing and sampling.
+///
+/// Each case makes seeded inputs and returns a `KernelWork` with two closures. The first runs the operation on a range of the
+/// batch; `given` marks its inputs, so that it can also be recorded as a graph for a GPU. The second, `reference`, computes the
+/// expected output element at a flat index in double precision. `place` splits such an index into the coordinates of all axes.
 extension KernelCase {
     /// Bilinear resize of `[B, H, W, C]`.
     ///
