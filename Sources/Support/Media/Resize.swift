@@ -107,7 +107,11 @@ package enum Resize: String, Sendable, CaseIterable, Codable {
         return withExtendedLifetime(frames) { result }
     }
 
-    /// - Parameter shape: `[H, W, C]` of the image, which is there as bytes or as values.
+    /// Computes the weights of both axes, and runs a C kernel on ranges of output rows in parallel.
+    ///
+    /// - Parameter shape: `[H, W, C]` of the image, which is given either as `bytes` or as `values`.
+    /// - Parameter kernel: takes the instruction set, the image with its weights, the first output row, the number of rows,
+    ///   scratch memory, and the address of that first row.
     private func resample<Number, Written>(
         bytes: UnsafePointer<UInt8>? = nil, values: UnsafePointer<Float>? = nil, _ shape: [Int],
         to target: UnsafeMutablePointer<Written>, _ vertical: Extent, _ horizontal: Extent,
@@ -139,7 +143,10 @@ package enum Resize: String, Sendable, CaseIterable, Codable {
 
     private func weights(from input: Int, to output: Int) -> AxisWeights {
         if input == output {
-            return AxisWeights((0..<input).map { $0..<$0 + 1 }, inputSize: input, isPillow) { $1[0] = 1 }
+            // Each output position copies one input position.
+            return AxisWeights((0..<input).map { $0..<$0 + 1 }, inputSize: input, isPillow) { _, weights in
+                weights[0] = 1
+            }
         }
         return switch self {
         case .pilBicubic, .pilBicubicFloat:
@@ -182,7 +189,7 @@ private enum ResizeFilter: Equatable {
 private final class AxisWeights {
     private let axis: ck_axis
 
-    /// Those of some output positions.
+    /// The weights of a range of output positions. Each weight takes 4 bytes, as a Float or as an Int32.
     subscript(part: Range<Int>) -> ck_axis {
         ck_axis(
             count: part.count, taps: axis.taps, starts: axis.starts + part.lowerBound,
@@ -211,7 +218,7 @@ private final class AxisWeights {
         let weights = UnsafeMutableRawPointer.allocate(byteCount: 4 * exact.count, alignment: 4)
         for (tap, weight) in exact.enumerated() {
             if isQuantised {
-                let steps = (weight * 4_194_304).rounded(.toNearestOrAwayFromZero)
+                let steps = (weight * 0x1p22).rounded(.toNearestOrAwayFromZero)
                 weights.storeBytes(of: Int32(steps), toByteOffset: 4 * tap, as: Int32.self)
             } else {
                 weights.storeBytes(of: Float(weight), toByteOffset: 4 * tap, as: Float.self)
@@ -287,7 +294,7 @@ private final class AxisWeights {
     }
 }
 
-/// Memory that several threads read, or fill each its own part of.
+/// A pointer that threads may share, because they only read from it or write to separate parts.
 struct Samples<Element>: @unchecked Sendable {
     let base: UnsafeMutablePointer<Element>
 

@@ -2,7 +2,10 @@ import Files
 import Hashing
 import Synchronization
 
-/// The frames of one video of a NumPy array.
+/// Reads the frames of one video from a NumPy array, and converts them to 8-bit RGB.
+///
+/// `ArrayFile` opens the array, and `ArrayLayout` infers from its shape what the axes are: B videos, T frames, C channels, H rows
+/// and W columns. The file is read as a stream, in blocks that are as small as the order of the axes allows.
 final class ArraySource: FrameSource {
     let properties: MediaProperties
     private let file: ArrayFile
@@ -10,12 +13,13 @@ final class ArraySource: FrameSource {
     private let video: Int
     private let frames: Int
     private var index = 0
-    /// What was read last, as bytes; its first element is that of frame `blockStart`.
+    /// The elements that were read last, as 8-bit pixel values: one frame, one video or the whole array (see
+    /// `ArrayLayout.Block`).
     private var block: [UInt8] = []
 
     /// - Parameters:
     ///   - path: an array of one video, or one video of several.
-    ///   - known: what its numbers mean; nil to tell that from the numbers.
+    ///   - known: the range of the pixel values, such as 0…1; nil to infer it from the values.
     /// - Throws: `MediaError`, for an array of several videos with the way to name one.
     init(path: MediaPath, range known: PixelRange? = nil) throws {
         file = try ArrayFile(path: path.file)
@@ -47,7 +51,7 @@ final class ArraySource: FrameSource {
             traits: Self.traits(file, range) + values.doubts)
     }
 
-    /// What was assumed of anything but bytes of T×H×W×C.
+    /// The assumptions about axes and value range that the user is told of. Bytes in the usual order T×H×W×C need none.
     private static func traits(_ file: ArrayFile, _ range: PixelRange) -> [FileTrait] {
         let layout = file.layout
         let isPlain = file.element.isByte && ["BTHWC", "THWC", "HWC"].contains(layout.axes)
@@ -67,7 +71,8 @@ final class ArraySource: FrameSource {
             case .file: index * layout.stride("T") + video * layout.stride("B")
             }
         index += 1
-        if index == frames, video == layout.extent("B") - 1, !(try file.stream.read(1)).isEmpty {
+        let isLastFrameOfFile = index == frames && video == layout.extent("B") - 1
+        if isLastFrameOfFile, !(try file.stream.read(1)).isEmpty {
             throw MediaError.notMedia(
                 path: file.path,
                 found: "more bytes than the array of shape \(layout.shape) its header declares")
@@ -87,7 +92,7 @@ final class ArraySource: FrameSource {
             }
         let bytes = count * file.element.size
         if index == 0, layout.block != .file { try file.stream.skip(video * perVideo * file.element.size) }
-        // A header may declare more than there is, and memory is taken for all of it.
+        // `read` allocates all requested bytes first, so a header that declares more than the file holds must not reach it.
         let read = bytes <= file.stream.size ? try file.stream.read(bytes) : []
         guard read.count == bytes else {
             throw MediaError.truncated(
@@ -140,13 +145,18 @@ struct ArrayFile {
             throw MediaError.noFrames(path: path, found: "an array of shape \(header.shape)")
         }
         try MediaError.checkSize(width: layout.extent("W"), height: layout.extent("H"), path: path)
-        guard Checked.product(header.shape + [8]) != nil else {
+        // The size in bytes must fit an Int, even for the largest type of element.
+        let largestElementSize = 8
+        guard Checked.product(header.shape + [largestElementSize]) != nil else {
             throw MediaError.tooLarge(path: path, found: "an array of shape \(header.shape)")
         }
     }
 
-    /// The only array of an archive, or the one called `frames`, `video` or `arr_0` among several. Beside `arr_0` no other may
-    /// be a video: `np.savez` calls all arrays like that which have no names.
+    /// Opens a `.npy` file, or chooses an array of an `.npz` archive: its only one, else the one called `frames`, `video` or
+    /// `arr_0`, else the only one with the shape of a video.
+    ///
+    /// `np.savez(path, a, b)` calls its arrays `arr_0` and `arr_1`. If `arr_0` is chosen and another of these is a video too, the
+    /// archive is rejected, because that video would be skipped silently.
     private static func open(_ path: String) throws -> (stream: any ByteStream, codec: String, member: String)
     {
         if case .numpy = try FileSignature(path: path) { return (try FileBytes(path: path), "npy", "") }
@@ -158,10 +168,9 @@ struct ArrayFile {
         // Beside prompts or seeds, only one of several arrays may be a video.
         let fitting =
             preferred.isEmpty && arrays.count > 1 ? arrays.filter { isVideo($0, of: archive, path) } : []
-        guard
-            let entry = arrays.count == 1
-                ? arrays[0] : preferred.first ?? (fitting.count == 1 ? fitting[0] : nil)
-        else {
+        let onlyArray = arrays.count == 1 ? arrays.first : nil
+        let onlyVideo = fitting.count == 1 ? fitting.first : nil
+        guard let entry = onlyArray ?? preferred.first ?? onlyVideo else {
             let names = archive.entries.map(\.name).prefix(10).joined(separator: ", ")
             throw MediaError.notMedia(
                 path: path,
@@ -197,14 +206,14 @@ struct ArrayFile {
         return header.shape.count > 3 && (try? ArrayLayout(header, areImages: false, path: entry.name)) != nil
     }
 
-    /// What black and white are, from the values of the whole array: one frame may lack either.
+    /// Statistics of all values, from which their range is inferred. One frame is not enough, as it may lack black or white.
     ///
     /// Cost: reads the file once as long as it stays the same; nothing for bytes.
     func values() throws -> ArrayValues {
         if element.isByte { return .bytes }
         let stamp = FileStamp(path: path)
         if let stamp, let known = Self.scanned.withLock({ $0[stamp] }) { return known }
-        // A stream is read once, so the values are looked through in one of their own.
+        // A stream cannot be rewound, so the scan opens the file a second time.
         let found = ArrayValues(try ArrayFile(path: path).scan(), isFloat: element.isFloat)
         if let stamp { Self.scanned.withLock { $0[stamp] = found } }
         return found
@@ -212,16 +221,17 @@ struct ArrayFile {
 
     private static let scanned = Mutex<[FileStamp: ArrayValues]>([:])
 
-    /// Reads the stream to its end.
+    /// Reads the stream to its end, and returns statistics of the values of each video.
     func scan() throws -> [ArrayValues.Tally] {
         let count = layout.extent("B")
         let perVideo = layout.shape.reduce(1, *) / count
         var videos = [ArrayValues.Tally](repeating: .init(), count: count)
+        let elementsPerRead = 1 << 18
         var position = 0
         while position < perVideo * count {
-            let values = element.values(of: try stream.read(element.size << 18))
+            let values = element.values(of: try stream.read(element.size * elementsPerRead))
             guard !values.isEmpty else { break }
-            // In Fortran order the videos take turns; otherwise each is in one piece.
+            // In Fortran order, consecutive elements belong to consecutive videos. Otherwise each video is contiguous.
             var start = 0
             while start < values.count, position < perVideo * count {
                 let video = layout.isFortranOrder ? position % count : position / perVideo
@@ -236,11 +246,11 @@ struct ArrayFile {
     }
 }
 
-/// What the numbers of an array mean.
+/// The range of an array's pixel values: 0…255, 0…65535, 0…1 or −1…1.
 enum PixelRange: Hashable {
     case bytes, words, unit, signed
 
-    /// The byte that a value stands for: rounded, of 16 bits the upper 8 as in images of that depth.
+    /// Converts a value to 8 bits by rounding. A 16-bit value keeps its upper 8 bits, as it does in a 16-bit image.
     func byte(_ value: Double) -> UInt8 {
         let scaled =
             switch self {
@@ -252,7 +262,7 @@ enum PixelRange: Hashable {
         return UInt8(min(max(scaled, 0), 255).rounded(.toNearestOrEven))
     }
 
-    /// What is told of a file that was read so.
+    /// The note that tells the user that a file was read with this range.
     fileprivate var trait: FileTrait {
         switch self {
         case .bytes: FloatRange.bytes.trait
@@ -323,8 +333,8 @@ struct ArrayLayout: Equatable {
     /// Whether the T pictures are no sequence.
     let areImages: Bool
 
-    /// Finds the only reading that fits the shape. Colour channels that come last decide; else 3 channels come before
-    /// 1 and 4.
+    /// Infers the axes from the shape. A last axis of length 1, 3 or 4 holds the channels. Otherwise another axis of length 3
+    /// does, or failing that one of length 1, then 4.
     ///
     /// - Parameter areImages: whether an array of four axes holds pictures that are no sequence.
     /// - Throws: `MediaError.unsupported` when several readings fit, or none.
@@ -346,16 +356,18 @@ struct ArrayLayout: Equatable {
         self.areImages = areImages && axes.count == 4 && axes.contains("C")
     }
 
+    /// All orders of axes that fit a shape, such as `["THWC"]` for (16, 256, 256, 3).
     private static func readings(_ shape: [Int]) -> [String] {
         let known = [3: ["HWC", "THW"], 4: ["THWC", "TCHW", "CTHW"], 5: ["BTHWC", "BTCHW", "BCTHW"]]
         guard let layouts = known[shape.count], let last = shape.last else { return [] }
-        if [3, 1, 4].contains(last) { return [layouts[0]] }
+        let channelsLast = layouts[0]
+        if [3, 1, 4].contains(last) { return [channelsLast] }
         // Grey frames, or one picture with its colours first.
         if shape.count == 3 { return [3, 4].contains(shape[0]) ? ["CHW", "THW"] : ["THW"] }
         for channels in [3, 1, 4] {
             let fitting = layouts.filter { layout in
-                // Four of something before the frames are rather four videos than colours with transparency.
-                zip(layout, shape).contains { $0 == "C" && $1 == channels }
+                // An axis of length 4 before the frames is more likely to hold four videos than RGBA channels.
+                zip(layout, shape).contains { axis, length in axis == "C" && length == channels }
                     && (channels < 4 || !layout.contains("CT"))
             }
             if !fitting.isEmpty { return fitting }
@@ -365,7 +377,10 @@ struct ArrayLayout: Equatable {
     }
 
     /// Elements along an axis, 1 where the array has none of that name.
-    func extent(_ axis: Character) -> Int { zip(axes, shape).first { $0.0 == axis }?.1 ?? 1 }
+    func extent(_ axis: Character) -> Int {
+        for (name, length) in zip(axes, shape) where name == axis { return length }
+        return 1
+    }
 
     /// Elements between neighbours along an axis, 0 where the array has none of that name.
     func stride(_ axis: Character) -> Int {
@@ -376,7 +391,11 @@ struct ArrayLayout: Equatable {
     /// What has to be read at once to have a frame: its own elements, those of its video, or all.
     enum Block { case frame, video, file }
 
-    var block: Block { isFortranOrder ? .file : axes.contains("CT") ? .video : .frame }
+    var block: Block {
+        if isFortranOrder { return .file }
+        // With channels before frames, the red values of all frames come before the first green one.
+        return axes.contains("CT") ? .video : .frame
+    }
 
     var contents: MediaContents {
         if extent("B") > 1 { return .videos(count: extent("B")) }

@@ -1,5 +1,9 @@
 /// Finds the picture of a video between bars: black, grey or white borders that end at a straight edge and stay in place.
 ///
+/// A *line* is a row or a column of pixels, counted from a border. The *margin* of a frame at one border is its run of plain
+/// lines there. A *bar* is a margin that nearly all frames share. `add` measures the four margins of each frame, and `picture`
+/// decides which of them are bars.
+///
 /// The thresholds were chosen with `scripts/measure_bars.py`. Keys of scores name `FrameCrop.auto` and not the area that it found,
 /// so a change here that moves that area needs a new name in those keys.
 ///
@@ -51,7 +55,8 @@ package struct BarDetector {
     /// The picture of the frames that were added; nil if they have no bars.
     package var picture: FrameCrop.Window? {
         guard let size else { return nil }
-        // In the faint frames of a fade, the picture cannot be told from the bars.
+        // In the faint frames of a fade, the picture cannot be told from the bars. So only frames count that have at least half
+        // of the usual contrast, which is the upper quartile.
         let usualContrast = frames.map(\.contrast).sorted()[3 * frames.count / 4]
         let clear = frames.filter { 2 * $0.contrast >= usualContrast }
         let columns = Self.inside(clear.map(\.columns), side: size.width)
@@ -67,20 +72,25 @@ package struct BarDetector {
     private static func inside(_ margins: [MarginPair], side: Int) -> Range<Int> {
         let starts = margins.map(\.start)
         let ends = margins.map(\.end)
-        var bars = [bar(starts, opposite: ends, side: side), bar(ends, opposite: starts, side: side)]
-        let areEqual =
-            bars.allSatisfy { $0.lines > 0 } && abs(bars[0].lines - bars[1].lines) <= max(2, side / 50)
+        var first = bar(starts, opposite: ends, side: side)
+        var last = bar(ends, opposite: starts, side: side)
+        let tolerance = max(2, side / 50)
+        let areEqual = first.lines > 0 && last.lines > 0 && abs(first.lines - last.lines) <= tolerance
         if !areEqual {
-            // A table or a horizon can look like a single bar, so that needs more evidence.
-            bars = zip(bars, [starts, ends]).map { bar, frames in
-                let isClear = bar.edge == .complete && 16 * bar.lines >= side
-                return isClear && nothingHappens(in: bar, frames) ? bar : Margin()
-            }
+            if !isEvidentAlone(first, starts, side: side) { first = Margin() }
+            if !isEvidentAlone(last, ends, side: side) { last = Margin() }
         }
-        let lines = bars[0].lines + bars[1].lines
-        // Thinner borders are common in real footage.
-        guard 32 * lines >= side, lines < side else { return 0..<side }
-        return bars[0].lines..<side - bars[1].lines
+        let lines = first.lines + last.lines
+        // Borders of less than 1/32 of the side together are common in real footage.
+        let areThickEnough = 32 * lines >= side
+        guard areThickEnough, lines < side else { return 0..<side }
+        return first.lines..<side - last.lines
+    }
+
+    /// Whether a bar counts without an equal one opposite. A table or a horizon can look like a single bar, so it has to have a
+    /// complete edge, cover 1/16 of the side, and never change.
+    private static func isEvidentAlone(_ bar: Margin, _ frames: [Margin], side: Int) -> Bool {
+        bar.edge == .complete && 16 * bar.lines >= side && nothingHappens(in: bar, frames)
     }
 
     /// Padding is the same in every frame, whereas a night sky may flicker, or something may fly through it.
@@ -96,28 +106,28 @@ package struct BarDetector {
     /// background of an object, unless the opposite bar tells where it ends.
     private static func bar(_ all: [Margin], opposite: [Margin], side: Int) -> Margin {
         if let steady = commonMargin(all, within: 1), steady.edge != .gradual { return steady }
-        if let other = commonMargin(opposite, within: 1), other.edge != .gradual,
-            all.allSatisfy({ $0.lines > 0 }),
-            all.contains(where: { abs($0.lines - other.lines) <= 1 })
-                || all.allSatisfy({ $0.lines >= other.lines - 2 })
-        {
-            return other
+        if let other = commonMargin(opposite, within: 1), other.edge != .gradual {
+            let alwaysHasMargin = all.allSatisfy { $0.lines > 0 }
+            let isOnceEqual = all.contains { abs($0.lines - other.lines) <= 1 }
+            let isNeverThinner = all.allSatisfy { $0.lines >= other.lines - 2 }
+            if alwaysHasMargin && (isOnceEqual || isNeverThinner) { return other }
         }
         // The picture begins at a straight edge, which shows in the frames that were not painted over.
-        let sharp = all.filter { $0.edge != .gradual }.map(\.lines).sorted()
-        guard commonMargin(all, within: side / 20) != nil, 3 * sharp.count >= all.count else {
-            return Margin()
-        }
-        let isComplete = 3 * all.count { $0.edge == .complete } >= all.count
-        return Margin(lines: sharp[3 * sharp.count / 4], edge: isComplete ? .complete : .partial)
+        let sharpMargins = all.filter { $0.edge != .gradual }.map(\.lines).sorted()
+        let staysInPlace = commonMargin(all, within: side / 20) != nil
+        let isSharpInAThird = 3 * sharpMargins.count >= all.count
+        guard staysInPlace, isSharpInAThird else { return Margin() }
+        let isCompleteInAThird = 3 * all.count { $0.edge == .complete } >= all.count
+        let upperQuartile = sharpMargins[3 * sharpMargins.count / 4]
+        return Margin(lines: upperQuartile, edge: isCompleteInAThird ? .complete : .partial)
     }
 
-    /// The margin that nearly all frames have, give or take some lines, with the edge that half of them have at least.
+    /// The median margin and edge, if nine tenths of the frames have that margin to within `tolerance` lines; otherwise nil.
     private static func commonMargin(_ all: [Margin], within tolerance: Int) -> Margin? {
         let median = all.map(\.lines).sorted()[all.count / 2]
-        let alike = all.filter { abs($0.lines - median) <= tolerance }
-        guard 10 * alike.count >= 9 * all.count else { return nil }
-        return Margin(lines: median, edge: alike.map(\.edge).sorted()[alike.count / 2])
+        let nearMedian = all.filter { abs($0.lines - median) <= tolerance }
+        guard 10 * nearMedian.count >= 9 * all.count else { return nil }
+        return Margin(lines: median, edge: nearMedian.map(\.edge).sorted()[nearMedian.count / 2])
     }
 }
 
@@ -164,6 +174,8 @@ extension Margin {
     /// How many lines of a bar compression spills the picture into.
     fileprivate static let spill = 3
 
+    /// Measures a margin in three steps: it reads lines inwards until they stop being plain, takes the steepest step between two
+    /// lines as the end of the margin, and then classifies that edge. Distances are differences of 8-bit pixel values.
     fileprivate init(_ border: BorderLines) {
         self.init()
         guard border.count > 2, border.hasColourOfBar else { return }
@@ -175,12 +187,13 @@ extension Margin {
             let distances = border.distances(inLine: means.count)
             let outliers = distances.count { $0 > Int(FrameSummary.black) }
             if outliers == 0, emptyLines == means.count { emptyLines += 1 }
+            // A line is plain while at most a tenth of its points have another colour.
             if plainLines == nil, 10 * outliers > distances.count { plainLines = means.count }
             guard plainLines != 0 else { return }
             means.append(Double(distances.reduce(0, +)) / Double(distances.count))
         }
 
-        // The grain of a filmed sky, which padding lacks.
+        // An outermost line that varies this much has the grain of a filmed sky. Padding has none.
         if means[0] > 4 { emptyLines = 0 }
 
         // A dark picture differs from black by little, so steps are measured against the noise of the lines before them.
@@ -195,19 +208,23 @@ extension Margin {
             leastStep = min(2 * noise, 32)
             lines = line
         }
+        // Count the points along the edge at which the picture differs clearly from the margin.
         let steps = zip(
             border.distances(inLine: lines + 1), border.distances(inLine: max(0, lines - Self.spill)))
-        let abrupt = steps.count { Double($0 - $1) >= leastStep }
+        let abruptPoints = steps.count { inPicture, inMargin in Double(inPicture - inMargin) >= leastStep }
         // A gradient rises from the border on, whereas the outer half of a bar is flat.
         let isFlat = lines >= 2 && 8 * means[lines / 2] <= means[min(lines + 1, means.count - 1)]
-        guard isFlat, 5 * abrupt > 2 * border.points else {
+        let isAbruptAlongTwoFifths = 5 * abruptPoints > 2 * border.points
+        guard isFlat, isAbruptAlongTwoFifths else {
             lines = plainLines ?? 0
             return
         }
         // A sky that fades into black goes on getting brighter behind what looks like an edge.
         let behind = border.distances(inLine: lines + 1).reduce(0, +)
         let farBehind = border.distances(inLine: min(lines + 9, border.count - 1)).reduce(0, +)
-        edge = 4 * abrupt >= 3 * border.points && farBehind <= 2 * behind ? .complete : .partial
+        let keepsBrightening = farBehind > 2 * behind
+        let isAbruptAlongThreeQuarters = 4 * abruptPoints >= 3 * border.points
+        edge = isAbruptAlongThreeQuarters && !keepsBrightening ? .complete : .partial
     }
 }
 
@@ -231,6 +248,7 @@ private struct BorderLines {
         let start = isFromEnd ? (count - 1) * across : 0
         let points = min(along.count, Self.mostPoints)
         let offsets = (0..<points).map { (point: Int) -> Int in
+            // The middle of each of `points` equal parts of the line.
             let position = along.lowerBound + (2 * point + 1) * along.count / (2 * points)
             return start + position * pointStep
         }

@@ -47,6 +47,7 @@ struct ColourDriftDetector {
 
     /// - Parameter shot: frames without a cut between them.
     func drift(in shot: [Sample]) -> VideoEvent? {
+        // The number of frames in a third of a second. Shorter changes do not count.
         let lasting = max(3, Int(framesPerSecond / 3))
         guard shot.count >= 2 * lasting else { return nil }
         let colours = distances(in: shot)
@@ -78,7 +79,9 @@ struct ColourDriftDetector {
         // A flash passes quickly. A drift that reaches the threshold only at the end has been building up.
         let stretches = distances.indices.runs { distances[$0] >= threshold / 2 }.filter { stretch in
             let above = stretch.filter { distances[$0] >= threshold && isEvident(shot[$0]) }
-            return above.count >= 3 * lasting || above.last == shot.count - 1 && stretch.count >= lasting
+            let staysLong = above.count >= 3 * lasting
+            let buildsUpToEnd = above.last == shot.count - 1 && stretch.count >= lasting
+            return staysLong || buildsUpToEnd
         }
         guard let first = stretches.first, let last = stretches.last,
             let largest = distances[first.lowerBound...].max()

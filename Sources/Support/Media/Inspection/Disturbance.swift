@@ -11,6 +11,8 @@ struct Disturbance {
     let newSeam: Float
 
     init(of frame: Thumbnail, between before: Thumbnail, and after: Thumbnail) {
+        // For each cell of the thumbnail: how much more it differs from the more similar neighbouring frame than steady motion
+        // would explain (half of the change between the neighbours), and how much brighter it is than in that frame.
         var excesses: [Float] = []
         var gains: [Float] = []
         for index in frame.cells.indices {
@@ -23,9 +25,11 @@ struct Disturbance {
         // The glow around a bright object does not make it larger.
         let least = max(4, 0.1 * excesses.quantile(0.97))
         extent = Float(excesses.count { $0 > least }) / Float(excesses.count)
+        // Changes of up to 4 in 255 are noise.
         let added = gains.reduce(0) { $0 + max(0, $1 - 4) }
         let removed = gains.reduce(0) { $0 + max(0, -$1 - 4) }
-        isLight = added > 8 * removed && gains.quantile(0.2) < 0.25 * gains.quantile(0.95)
+        let mostlyBrightens = added > 8 * removed
+        isLight = mostlyBrightens && gains.quantile(0.2) < 0.25 * gains.quantile(0.95)
         let edges = frame.straightEdges
         newStraightEdges = edges.length - max(before.straightEdges.length, after.straightEdges.length)
         newSeam = min(

@@ -15,12 +15,13 @@ package struct FrameTiming: Sendable, Hashable, Codable {
 
 /// Finds the `FrameTiming` that the first frames of a video clearly have.
 ///
-/// Errors alone prove nothing, because a frozen video is closer to the real one at any smaller stride. So a timing has to lead each
-/// frame to about its nearest real frame, and those have to advance.
+/// Each candidate timing pairs the video's frames with real (ground-truth) frames. Its *excess* is how much larger the squared
+/// errors of these pairs are than those with the most similar real frames. The timing with the least excess wins. A frozen video
+/// would favour any small stride, so the winner also has to be clearly better than pairing all frames with one real frame.
 package struct TimingSearch {
-    /// So many frames of the video are compared.
+    /// The number of frames at the start of the video that are compared.
     package static let frames = 16
-    /// With so many real frames, which limits the strides and offsets that can be found.
+    /// The number of real frames that they are compared with. It limits the strides and offsets that can be found.
     package static let realFrames = 192
 
     /// [F][R]: how much larger the squared error of a frame is with each real frame than with its nearest one.
@@ -45,7 +46,7 @@ package struct TimingSearch {
         hasMotion = real.contains { $0.squaredDifference(to: real[0]) > 4 * Self.faintError }
     }
 
-    /// nil if the frames fit no timing clearly. Another one than `expected` also has to fit clearly better.
+    /// Returns nil if no timing fits clearly, or if the best one is not `expected` and does not fit clearly better than that.
     ///
     /// - Parameter likelyStrides: those that the lengths and frame rates suggest.
     package func timing(expecting expected: FrameTiming, likelyStrides: [Double]) -> FrameTiming? {
@@ -55,14 +56,16 @@ package struct TimingSearch {
             guard compared.count >= fewestComparedFrames else { return nil }
             return (timing, meanExcess(of: timing, in: compared))
         }
-        // Of timings that only noise tells apart, the simplest.
+        // The candidates are sorted by simplicity. Take the first one that only noise separates from the best.
         guard let least = scored.map(\.excess).min(),
             let best = scored.first(where: { $0.excess <= least + 0.005 * noise })
         else { return nil }
 
         let covered = frames(coveredBy: best.timing)
-        let ofFrozen = (0..<realCount).map { meanExcess(of: FrameTiming(stride: 0, offset: $0), in: covered) }
-        guard isClearlyLess(best.excess, than: ofFrozen.min() ?? 0) else { return nil }
+        let excessesIfFrozen = (0..<realCount).map {
+            meanExcess(of: FrameTiming(stride: 0, offset: $0), in: covered)
+        }
+        guard isClearlyLess(best.excess, than: excessesIfFrozen.min() ?? 0) else { return nil }
         if best.timing == expected { return expected }
 
         let shared = covered.clamped(to: frames(coveredBy: expected))
@@ -88,25 +91,29 @@ package struct TimingSearch {
     private var fewestComparedFrames: Int { max(3, (excess.count + 1) / 2) }
 
     private func isClearlyLess(_ excess: Double, than other: Double) -> Bool {
-        // Among so many candidates, one fits a few unrelated frames by chance. Their gain has to exceed the noise itself.
+        // If there are fewer than six frames, one of the many candidates fits them by chance. The gain then has to exceed the
+        // whole noise, and not just 2 % of it.
         let shareOfNoise = self.excess.count < 6 ? 1 : 0.02
         return excess <= 0.1 * other && other - excess > Self.faintError + shareOfNoise * noise
     }
 
-    /// The simplest first. Strides below 1 are among them, so that slow motion is not taken for a shift.
+    /// The timings to try, the simplest first. Strides below 1 are among them, so that slow motion is not taken for a shift.
     private func candidates(_ expected: FrameTiming, _ likelyStrides: [Double]) -> [FrameTiming] {
         let steps = max(1, excess.count - 1)
         // Half of the frames have to lie within the real ones.
         let longestSpan = min(2 * realCount, Self.realFrames)
         let whole = (0...longestSpan / steps).dropFirst().map(Double.init)
-        // Several fractions select the same first frames. Ratios of usual rates, such as 30/16, hold for the later ones too.
-        let usual = [2, 4, 5, 3, 8].flatMap { parts in (parts...8 * parts).map { Double($0) / Double(parts) }
+        // Several fractional strides select the same first frames. Ratios of usual frame rates, such as 30/16 = 15/8, are tried
+        // first, because they are likely to hold for the later frames too. These are all halves, quarters, … from 1 to 8.
+        let usual = [2, 4, 5, 3, 8].flatMap { denominator in
+            (denominator...8 * denominator).map { Double($0) / Double(denominator) }
         }
         let fractions = (1...longestSpan).map { Double($0) / Double(steps) }
         let others = (whole + likelyStrides + usual + fractions).map { ($0 * 1000).rounded() / 1000 }
 
         return ([expected.stride] + others).uniqued().flatMap { stride -> [FrameTiming] in
             let earliest = -min(Self.largestOffset, Int(stride * Double(excess.count / 2)))
+            // In the order 0, 1, −1, 2, −2, …
             let offsets = (earliest...min(Self.largestOffset, realCount)).sorted {
                 (abs($0), -$0) < (abs($1), -$1)
             }
@@ -149,14 +156,15 @@ package struct CopySearch {
         pairs.append(Pair(number: number, error: frame.lumaDifference(to: real), followsScene: followsScene))
     }
 
-    /// nil for a single frame, which is the usual input image.
+    /// The number of copied frames at the start; nil if there are none. The input image alone does not count.
     package var leading: Int? { Self.copies(atStartOf: pairs).last.map { $0.number + 1 } }
 
+    /// The number of copied frames at the end; nil if there are none.
     package var trailing: Int? {
         guard let last = pairs.last, let earliest = Self.copies(atStartOf: pairs.reversed()).last else {
             return nil
         }
-        // The model has missed only its first frames, if any.
+        // If the accurate frames reach back into the first half, they are good predictions rather than a given ending.
         guard 2 * (last.number - earliest.number) < last.number else { return nil }
         return last.number - earliest.number + 1
     }
@@ -165,12 +173,13 @@ package struct CopySearch {
     private static func copies(atStartOf pairs: [Pair]) -> ArraySlice<Pair> {
         guard let first = pairs.first else { return [] }
         let isExact = first.error < 0.05
-        let level = pairs.prefix { isExact ? $0.error < 0.05 : $0.error <= 1.5 * first.error + 0.5 }
-        guard level.contains(where: \.followsScene), let highest = level.map(\.error).max(),
-            let next = pairs.dropFirst(level.count).prefix(3).map(\.error).min()
+        let plateau = pairs.prefix { isExact ? $0.error < 0.05 : $0.error <= 1.5 * first.error + 0.5 }
+        guard plateau.contains(where: \.followsScene), let highest = plateau.map(\.error).max(),
+            let next = pairs.dropFirst(plateau.count).prefix(3).map(\.error).min()
         else { return [] }
         // One or two frames cannot show that the errors are level, so the jump has to be larger.
-        let jump: Double = level.count <= 2 ? 4 : 2
-        return next > jump * highest && next > (isExact ? 0.25 : 1.5) ? level : []
+        let jump: Double = plateau.count <= 2 ? 4 : 2
+        let leastErrorOfPrediction = isExact ? 0.25 : 1.5
+        return next > jump * highest && next > leastErrorOfPrediction ? plateau : []
     }
 }

@@ -1,9 +1,12 @@
 /// Finds stretches in which a video stands still although it moves before or after them.
+///
+/// A *pause* is a run of frames whose changes stay below a noise level. It is a freeze if it is long and begins or ends abruptly.
 struct FreezeDetector {
     /// The change of each frame from the one before.
     struct Step {
+        /// The change of the most changed cells of the frame's thumbnail. It notices a small moving object.
         var peak: Float
-        /// Of single pixels, so that the noise of a camera tells a quiet scene from a repeated frame.
+        /// The mean change of single pixels, so that the noise of a camera tells a quiet scene from a repeated frame.
         var mean: Float
     }
 
@@ -21,6 +24,7 @@ struct FreezeDetector {
         var found: [ClosedRange<Int>] = []
         for noise in Self.noiseLevels {
             let pauses = pauses(below: noise)
+            // If frames are repeated regularly, a freeze has to be more than twice as long as those repeats.
             let least = max(shortest, 2 * Self.regularLength(of: pauses) + 2)
             for pause in joined(pauses, atLeast: least, noise: noise)
             where isAbrupt(pause, noise: noise, reach: least) && !found.contains(where: pause.overlaps) {
@@ -37,9 +41,12 @@ struct FreezeDetector {
     /// The usual length of pauses that follow each other with single steps in between, as after a conversion to a higher frame
     /// rate; 0 if there is no such rhythm.
     private static func regularLength(of pauses: [ClosedRange<Int>]) -> Int {
-        let regular = zip(pauses, pauses.dropFirst()).filter { $1.lowerBound == $0.upperBound + 2 }
-        guard regular.count >= 4, 2 * regular.count >= pauses.count else { return 0 }
-        return regular.map(\.0.count).sorted()[regular.count / 2]
+        let regular = zip(pauses, pauses.dropFirst()).filter { pause, next in
+            next.lowerBound == pause.upperBound + 2
+        }
+        let isHalfRegular = 2 * regular.count >= pauses.count
+        guard regular.count >= 4, isHalfRegular else { return 0 }
+        return regular.map { pause, _ in pause.count }.sorted()[regular.count / 2]
     }
 
     /// The long pauses. A key frame changes a frozen picture a little, and does not end the pause.
@@ -71,7 +78,8 @@ struct FreezeDetector {
             \.self)
         let after = steps[(pause.upperBound + 1)...].prefix(reach).prefix { $0 != nil }.compactMap(\.self)
         // A shot that begins with a pause may be a quiet scene coming to life, unless nothing at all changes in it.
-        let moving = before.isEmpty && Self.mean(inside.map(\.peak)) <= 1.5 ? after : before
+        let isFrozenFromStart = before.isEmpty && Self.mean(inside.map(\.peak)) <= 1.5
+        let moving = isFrozenFromStart ? after : before
         guard let peak = moving.map(\.peak).max(), peak >= max(3, 2.5 * noise) else { return false }
         return Self.mean(inside.map(\.peak)) <= 0.2 * Self.mean(moving.map(\.peak))
             && Self.mean(inside.map(\.mean)) <= 0.35 * Self.mean(moving.map(\.mean))

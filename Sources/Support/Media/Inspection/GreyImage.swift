@@ -261,6 +261,7 @@ package struct PatternIndex: Sendable {
         var found: [Int: Float] = [:]
         for index in outlines.indices {
             let difference = outlines[index] - pattern.outline
+            // The root mean square over the 16 blocks is compared with the limit, without taking the root.
             guard (difference * difference).sum() <= 16 * limit * limit else { continue }
             let distance = pattern.distance(to: patterns[index])
             if distance <= found[images[index]] ?? limit { found[images[index]] = distance }

@@ -1,7 +1,12 @@
 /// Finds cuts and glitches: changes between two frames that are far larger than those around them.
 ///
-/// It keeps the last few distinct pictures, and decides on each one when enough later ones are known. Repeated frames count as
-/// one picture, so a video has the same events after a conversion to a higher frame rate.
+/// A *cut* is one jump to new content. A *glitch* is a jump away and, a few frames later, a jump back. A *picture* is a frame
+/// together with its repeats, so that a video has the same events after a conversion to a higher frame rate. The detector keeps
+/// the last few pictures, and decides on each one when enough later ones are known.
+///
+/// Two measures come from `BlockMatch`, which searches the earlier picture for each block of the later one. The *residual* is the
+/// difference that motion does not explain, and the *novelty* says how much of the pattern is not found. The thresholds are
+/// empirical.
 struct JumpDetector {
     /// A sudden change.
     struct Jump {
@@ -33,7 +38,7 @@ struct JumpDetector {
         var match: BlockMatch
         /// See `Thumbnail.detailChange`.
         var detail: Float
-        /// Of the frame that has more colours which the other lacks nearby.
+        /// How far the colours of one picture are from those nearby in the other. The larger of the two directions counts.
         var newColours: Float
 
         init(from earlier: Picture, to later: Picture, match: BlockMatch? = nil) {
@@ -127,9 +132,13 @@ struct JumpDetector {
 
     /// The jumps in all frames that were added.
     var allJumps: [Jump] {
-        var rest = self
-        while rest.next < rest.pictures.count { rest.decideNext() }
-        return rest.jumps.filter { jump in jump.flash.map { !isUsual(jump.event, residual: $0) } ?? true }
+        var finished = self
+        while finished.next < finished.pictures.count { finished.decideNext() }
+        // A possible flash is no event if the video has many like it.
+        return finished.jumps.filter { jump in
+            guard let residual = jump.flash else { return true }
+            return !isUsual(jump.event, residual: residual)
+        }
     }
 
     /// Whether a third of the changes within two seconds come near that of an event, as in a thunderstorm.
@@ -138,7 +147,8 @@ struct JumpDetector {
         let nearby = (event.frame - reach..<event.lastFrame + reach + 1).clamped(to: residuals.indices)
         let others = nearby.filter { $0 != event.frame && $0 != event.lastFrame + 1 }.map { residuals[$0] }
             .filter { $0 > 0 }
-        return others.count >= 5 && 3 * others.count { $0 >= 0.4 * residual } >= others.count
+        let similarCount = others.count { $0 >= 0.4 * residual }
+        return others.count >= 5 && 3 * similarCount >= others.count
     }
 
     private mutating func decideNext() {
@@ -147,6 +157,7 @@ struct JumpDetector {
         let start = pictures[next].frames.lowerBound
         let strength = Double(change.difference.mean)
         let flash = change.mayBeLight ? change.match.residual : nil
+        // The pictures at which a glitch that begins here could end.
         let ends = next..<min(next + longestGlitch, pictures.count - 1)
         if let last = ends.first(where: { isGlitch(next...$0) }) {
             let event = VideoEvent(
@@ -167,19 +178,22 @@ struct JumpDetector {
         let first = pictures[span.lowerBound]
         let after = pictures[span.upperBound + 1]
         let seconds = Double(after.frames.lowerBound - first.frames.lowerBound) / framesPerSecond
-        guard let entry = first.change, let exit = after.change,
-            seconds <= 0.5 || span.count == 1 && first.frames.count == 1
-        else { return false }
+        let isSingleFrame = span.count == 1 && first.frames.count == 1
+        guard let entry = first.change, let exit = after.change, seconds <= 0.5 || isSingleFrame else {
+            return false
+        }
         let around = changes(around: span.lowerBound...span.upperBound + 1)
         // Bursts of motion look more like a long glitch than like a short one.
         let factor: Float = span.count == 1 ? 1.7 : 2.1
         let measures = Measure.allCases.filter { measure in
             let limit = factor * Self.usual(around.map { $0[measure] }) + measure.margin
-            // Motion may add to one jump and take from the other.
+            // Motion may add to one jump and take from the other. So their mean has to exceed the limit, and each to come near
+            // it.
             return entry[measure] + exit[measure] > 2 * limit
                 && min(entry[measure], exit[measure]) > 0.8 * limit
         }
         guard !measures.isEmpty else { return false }
+        // The change across the glitch has to be clearly smaller than both jumps.
         let bridge = Change(from: pictures[span.lowerBound - 1], to: after)
         return measures.contains { bridge[$0] < 0.7 * min(entry[$0], exit[$0]) }
     }

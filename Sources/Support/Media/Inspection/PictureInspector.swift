@@ -33,7 +33,7 @@ package struct PictureInspector {
     /// Uniform frames that equal the one before, and how many of them are black.
     private var blankFrames = 0
     private var blackFrames = 0
-    /// Of each frame from the one before.
+    /// How much each frame differs from the one before.
     private var changes: [Double] = []
     private var bars = BarDetector()
     private var panels: Panels?
@@ -84,8 +84,10 @@ package struct PictureInspector {
         }
         var findings = PictureFindings()
         // The first blank frame differs from the one before it, so it was not counted.
-        if blankFrames > 0, 2 * (blankFrames + 1) >= frames {
-            findings.blank = 2 * blackFrames >= blankFrames ? .black : .colour
+        let isHalfBlank = blankFrames > 0 && 2 * (blankFrames + 1) >= frames
+        if isHalfBlank {
+            let isMostlyBlack = 2 * blackFrames >= blankFrames
+            findings.blank = isMostlyBlack ? .black : .colour
             return findings
         }
         findings.panel = panels?.video.map(inFile)
@@ -97,11 +99,14 @@ package struct PictureInspector {
     /// Whether motion stops and resumes every few frames. A single pause does not count.
     private var repeatsFrames: Bool {
         guard changes.count >= 6 else { return false }
+        // The 90th percentile is the change between distinct frames, even if most frames are repeats.
         let typical = changes.sorted()[changes.count * 9 / 10]
         let isRepeat = changes.map { $0 < 0.1 * typical }
         let jumps = changes.indices.dropFirst().count { isRepeat[$0 - 1] && changes[$0] > 0.4 * typical }
-        return typical > 1 && 10 * isRepeat.count(where: \.self) >= 3 * changes.count
-            && jumps >= max(3, changes.count / 6)
+        let moves = typical > 1
+        let repeatsThreeInTen = 10 * isRepeat.count(where: \.self) >= 3 * changes.count
+        let resumesOften = jumps >= max(3, changes.count / 6)
+        return moves && repeatsThreeInTen && resumesOften
     }
 }
 
@@ -187,7 +192,9 @@ private struct Panels {
 
     /// The last panel, unless that is a still image; nil if the panels have stayed alike.
     var video: FrameCrop.Window? {
-        guard largestDifference > 2 * differenceAtStart + 3 else { return nil }
-        return motionOfLast < 0.25 * motionOfFirst ? first : last
+        let haveDiverged = largestDifference > 2 * differenceAtStart + 3
+        guard haveDiverged else { return nil }
+        let isLastStill = motionOfLast < 0.25 * motionOfFirst
+        return isLastStill ? first : last
     }
 }

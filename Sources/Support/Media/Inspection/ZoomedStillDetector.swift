@@ -1,5 +1,8 @@
 /// Notices a video that is one image with a digital zoom: every frame is the first one, enlarged or reduced and moved.
 ///
+/// Each compared frame is reduced to a `Plate` of 64×64 cells. The detector fits the zoom and shift (`Warp`) that map it onto the
+/// first frame, and gives up as soon as the best fit leaves more than noise unexplained.
+///
 /// A pan alone does not count, because a camera that turns over a quiet scene gives the same pictures.
 /// Cost: reads every third frame in full, until one shows any motion of its own. In most videos that is frame 3.
 struct ZoomedStillDetector {
@@ -12,7 +15,7 @@ struct ZoomedStillDetector {
     private var fit: Fit?
     private var isRuledOut = false
 
-    /// The change of scale, and the shift to the right and downwards in cells.
+    /// x is the change of scale. y and z are the shifts to the right and downwards, in cells.
     private typealias Warp = SIMD3<Float>
 
     private static let interval = 3
@@ -23,7 +26,8 @@ struct ZoomedStillDetector {
     /// Whether the frames so far are a zoom into or out of the first one.
     var isZoomedStill: Bool {
         guard !isRuledOut, let fit, frames > 2 * Self.interval else { return false }
-        return abs(warp.x) >= Self.leastZoom && fit.residual < 0.3 * fit.change
+        let explainsMostChange = fit.residual < 0.3 * fit.change
+        return abs(warp.x) >= Self.leastZoom && explainsMostChange
     }
 
     mutating func add(_ frame: RGBImage) {
@@ -39,6 +43,7 @@ struct ZoomedStillDetector {
             return
         }
         let previous = warp
+        // Start from where a steady zoom would be now, and refine that in five steps.
         warp += velocity
         for _ in 0..<5 { warp += Self.correction(of: warp, from: plate, to: first) }
         velocity = warp - previous
@@ -51,6 +56,7 @@ struct ZoomedStillDetector {
         private var values: [Float]
 
         init(_ frame: RGBImage) {
+            // The green channel stands for the brightness.
             let row = { (y: Int) in
                 Self.reduced(length: frame.width) { x in Float(frame.pixels[3 * (y * frame.width + x) + 1]) }
             }
@@ -100,7 +106,8 @@ struct ZoomedStillDetector {
             return (columns * Self.weights(at: place.y - Float(y))).sum()
         }
 
-        /// Of the four cells around a place that lies this far behind the second.
+        /// The Catmull-Rom weights of four consecutive cells, for a point at the fraction `share` between the second and the
+        /// third.
         private static func weights(at share: Float) -> SIMD4<Float> {
             let cubic = SIMD4<Float>(-0.5, 1.5, -1.5, 0.5) * share
             let square = (cubic + SIMD4<Float>(1, -2.5, 2, -0.5)) * share
