@@ -23,13 +23,13 @@ package enum Placeholder: Sendable, Hashable {
         func isWhitespace(_ byte: UInt8) -> Bool { byte == 32 || (9...13).contains(byte) }
         func lowercased(_ byte: UInt8) -> UInt8 { (65...90).contains(byte) ? byte + 32 : byte }
         let text = head.prefix(64).drop(while: isWhitespace).map(lowercased)
-        let beginnings: [(String, Placeholder)] = [
+        let beginnings: [(text: String, placeholder: Placeholder)] = [
             ("version https://git-lfs", .gitLFS), ("/annex/objects/", .gitAnnex),
             ("<!doctype html", .webPage),
             ("<html", .webPage),
         ]
-        guard let found = beginnings.first(where: { text.starts(with: $0.0.utf8) }) else { return nil }
-        self = found.1
+        guard let found = beginnings.first(where: { text.starts(with: $0.text.utf8) }) else { return nil }
+        self = found.placeholder
     }
 }
 

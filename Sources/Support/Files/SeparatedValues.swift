@@ -18,7 +18,7 @@ package struct SeparatedValues {
                 return String(cell[...last].drop(while: \.isWhitespace))
             }
             filled = cells.count { !$0.isEmpty }
-            end = (cells.lastIndex { !$0.isEmpty } ?? -1) + 1
+            end = cells.lastIndex { !$0.isEmpty }.map { $0 + 1 } ?? 0
             let isAlone = filled == 1
             isComment = written[0].hasPrefix(isAlone ? "#" : "# ")
         }
