@@ -138,7 +138,9 @@ struct ProgramComparison {
 
     /// Declares that all versions of a file give the same results as the present one.
     mutating func declareHarmless(_ entry: Entry) {
-        guard let after = entry.isMissing ? entry.versions.min() : entry.present.sha256 else { return }
+        // A deleted file has no present version, so one of its earlier versions stands in for it.
+        let presentVersion = entry.isMissing ? entry.versions.min() : entry.present.sha256
+        guard let after = presentVersion else { return }
         for before in entry.versions where before != after {
             edits.insert(HarmlessEdit(name: entry.present.name, before: before, after: after))
         }

@@ -323,9 +323,13 @@ private struct StartupLog: ~Copyable {
         guard let lastFrame = lines.lastIndex(where: { $0.hasPrefix("  File \"") }),
             let message = lines[lastFrame...].first(where: { !$0.hasPrefix(" ") })
         else { return nil }
-        let frames = lines[...lastFrame].compactMap { $0.prefixMatch(of: #/  File "(/.+)", line (\d+)/#) }
-        let lastUserFrame = frames.last { !$0.1.contains("/lib/python") && !$0.1.contains("-packages/") }
+        let frames = lines[...lastFrame].compactMap {
+            $0.prefixMatch(of: #/  File "(?<path>/.+)", line (?<line>\d+)/#)
+        }
+        let lastUserFrame = frames.last {
+            !$0.path.contains("/lib/python") && !$0.path.contains("-packages/")
+        }
         return WorkerError.excerpt(of: message)
-            + (lastUserFrame.map { " (\(String($0.1).fileName), line \($0.2))" } ?? "")
+            + (lastUserFrame.map { " (\(String($0.path).fileName), line \($0.line))" } ?? "")
     }
 }
