@@ -220,12 +220,14 @@ package struct PerspectiveMove: Sendable, Hashable {
         guard orientations.allSatisfy({ abs($0) > 1 }) else {
             throw Self.impossible("three key points on one line", "Move one of them off the line.")
         }
-        let corners = [(0, 0), (1, 0), (1, 1), (0, 1)].map {
-            FramePoint(x: $0.0 * size.x, y: $0.1 * size.y)
+        let corners = [(0, 0), (1, 0), (1, 1), (0, 1)].map { x, y in
+            FramePoint(x: x * size.x, y: y * size.y)
         }
         for index in 0..<frames {
             let moved = Self.orientations(points(at: index, of: frames))
-            let keepsItsSide = zip(orientations, moved).allSatisfy { $0 * $1 > 0 && abs($1) > 1 }
+            let keepsItsSide = zip(orientations, moved).allSatisfy { before, after in
+                before * after > 0 && abs(after) > 1
+            }
             guard keepsItsSide, let map = homography(toSourceAt: index, of: frames) else {
                 throw Self.impossible(
                     "points that collapse or turn over at frame \(index)",

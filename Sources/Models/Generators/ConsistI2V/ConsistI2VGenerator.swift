@@ -271,15 +271,17 @@ extension ConsistI2VGenerator {
     }
 }
 
+/// Batch sizes. Guidance runs the U-Net on up to three *copies* of each video. A *forward* is one pass of the U-Net over a batch
+/// of copies, and *lanes* are forwards that run in parallel on the CPU.
 extension ConsistI2VGenerator {
-    /// Copies in one forward at most, however much memory is free: beyond it nothing is gained.
+    /// The most copies in one forward, however much memory is free. Larger batches are no faster.
     private static let automaticLimit = 16
-    /// Room for a copy in feature maps of the first width: up to 32 were measured on the small model, twice that and a
-    /// little is kept for models whose lower levels are wider.
+    /// The memory that one copy needs, in multiples of `mapBytes`. Up to 32 were measured on the small model. A little more than
+    /// twice that leaves room for models whose lower levels are wider.
     private static let mapsPerCopy = 70
-    /// Attention along time has a sequence for each pixel of each copy. CUDA has no grids of more.
+    /// Attention along time has a sequence for each pixel of each copy. A CUDA launch supports at most this many.
     private static let mostSequences = 65_535
-    /// Feature maps up to this size leave threads of one operation waiting for each other.
+    /// Feature maps of up to this many bytes are too small to divide among threads, so each thread takes a video instead.
     private static let smallMap = 1 << 20
 
     /// How `videos` videos go through the U-Net: as many copies at once as `batch` says or memory allows, and small ones
@@ -317,7 +319,7 @@ extension ConsistI2VGenerator {
         }
     }
 
-    /// Bytes of one copy's feature map at full size and first width.
+    /// The bytes of one copy's feature map in the U-Net's first level.
     private var mapBytes: Int {
         settings.frames * latentPixels * model.configuration.unet.blockOutChannels[0]
             * MemoryLayout<Float>.size

@@ -118,7 +118,7 @@ package struct ConsistI2VSampler: Sendable {
         return zip(starts, samples).map { Self.joinFrames($0.firstLatent, $1) }
     }
 
-    /// Makes the draws of one video and forgets them: what remains of a stream after a video that is there already.
+    /// Draws and discards the random numbers of one video that already exists, so that the following videos get their usual ones.
     func skip(latentShape shape: [Int], random: inout some NormalSource) throws {
         _ = try settings.noise.draw(shape: shape, alpha: settings.noiseAlpha, from: &random)
         guard settings.eta > 0 else { return }
@@ -141,13 +141,16 @@ package struct ConsistI2VSampler: Sendable {
     }
 }
 
-/// The copies of videos that guidance compares, cut into forwards with their prompts prepared. In a forward the first
-/// copies of all its videos come first, then the second ones.
+/// Runs the denoiser on the *copies* of each video that classifier-free guidance compares.
+///
+/// There are up to three: with the negative prompt and noise as the first frame (only for image guidance), with the negative
+/// prompt, and with the real prompt. The copies are batched into *forwards*, single passes of the denoiser. Within a forward, the
+/// first copies of all its videos come first, then the second ones.
 struct GuidanceCopies<Predictor: NoisePredictor>: Sendable {
     private struct Forward: Sendable {
         var group: ForwardSharing.Group
         var text: Predictor.Text
-        /// One entry a video where all its copies see the same first frame, else one for every copy.
+        /// One entry for each video if all its copies see the same first frame; otherwise one for each copy.
         var firstFrames: Tensor
         /// Entries of `firstFrames` for each video.
         var entriesPerVideo: Int
@@ -241,7 +244,7 @@ package struct ForwardSharing: Sendable, Hashable {
                 }
             }
         }
-        // Lanes get equal shares before forwards get as large as they may.
+        // A forward takes as many videos as fit, but no more than its lane's share, so that no lane stays idle.
         let fitting = min(copies / copiesPerVideo, max((videos + lanes - 1) / lanes, 1))
         return stride(from: 0, to: videos, by: fitting).map {
             Group(videos: $0..<min($0 + fitting, videos), copies: 0..<copiesPerVideo)

@@ -53,6 +53,7 @@ package struct FrameInit: Sendable, Hashable, Codable {
         let lowSpectrum = FourierTransform3D(frames: frames, height: height, width: width)
         let mixed = FourierTransform3D(frames: frames, height: height, width: width)
         let result = Tensor(high.shape)
+        // Each channel of each video is transformed separately. Its values are `channels` apart, from `start` on.
         for plane in 0..<batch * channels {
             let start = plane / channels * volume * channels + plane % channels
             for index in 0..<volume {
@@ -63,12 +64,16 @@ package struct FrameInit: Sendable, Hashable, Codable {
             mixed.forward()
             for index in 0..<volume {
                 let (pass, stop) = (gains[index], 1 - gains[index])
-                let (a, b) = (lowSpectrum.values[index], mixed.values[index])
-                mixed.values[index] = (a.0 * pass + b.0 * stop, a.1 * pass + b.1 * stop)
+                let (lowReal, lowImaginary) = lowSpectrum.values[index]
+                let (highReal, highImaginary) = mixed.values[index]
+                mixed.values[index] = (
+                    lowReal * pass + highReal * stop, lowImaginary * pass + highImaginary * stop
+                )
             }
             mixed.inverse()
             for index in 0..<volume {
-                result.pointer[start + index * channels] = mixed.values[index].0 / Float(volume)
+                let (real, _) = mixed.values[index]
+                result.pointer[start + index * channels] = real / Float(volume)
             }
         }
         return withExtendedLifetime((low, high)) { result }

@@ -2,7 +2,10 @@ import Media
 import Networks
 import Tensor
 
-/// Videos of one generator on their way from request to frames.
+/// The state of a batch of videos while ConsistI2V generates them.
+///
+/// A long video is generated in *chunks*, each of which starts from the last latent frame of the one before. The caller begins
+/// with `encode` or `resume`, and then calls `denoise` and `decode` for each chunk.
 struct VideoWork {
     private struct Video {
         var random: TorchNormalSource
@@ -24,29 +27,31 @@ struct VideoWork {
     /// Wall seconds by stage (`encode`, `text`, `load`, `denoise`, `decode`).
     var seconds: [String: Double] { clock.seconds }
 
-    /// Takes requests up: their first frames (or layouts) and prompts.
+    /// Encodes the first frames (or layout videos) and the prompts of new requests.
     mutating func encode(_ requests: [GenerationRequest]) throws {
         _ = try model.autoencoder()
         clock.finish("load")
         let sharing = generator.forwardSharing(videos: requests.count)
-        let begun = try Parallel.map(requests.count, lanes: sharing.lanes) { [self] index in
+        let encoded = try Parallel.map(requests.count, lanes: sharing.lanes) { [self] index in
             var random = TorchNormalSource(seed: requests[index].seed)
             let latents = try firstLatents(requests[index].firstFrame, random: &random)
-            return (random, latents.first, latents.layout)
+            return (random: random, firstLatent: latents.first, layout: latents.layout)
         }
         clock.finish("encode")
-        videos = zip(begun, try embed(requests)).map { video, text in
+        videos = zip(encoded, try embed(requests)).map { video, text in
             Video(
-                random: video.0,
+                random: video.random,
                 start: .init(
-                    firstLatent: video.1, layout: video.2, prompt: text.prompt, negativePrompt: text.negative)
+                    firstLatent: video.firstLatent, layout: video.layout, prompt: text.prompt,
+                    negativePrompt: text.negative)
             )
         }
         clock.finish("text")
     }
 
-    /// Takes a request up behind chunks that are there, whose draws are made again and forgotten.
-    /// - Parameter latent: the last one of those chunks.
+    /// Continues a request whose first chunks exist already. Their random numbers are drawn again and discarded, so that the
+    /// remaining chunks are the same as in an uninterrupted run.
+    /// - Parameter latent: the last latent frame of those chunks.
     mutating func resume(_ request: GenerationRequest, after chunks: Int, latent: Tensor) throws {
         var random = TorchNormalSource(seed: request.seed)
         _ = try random.imageNormals(Array(latent.shape[1...]))
@@ -74,7 +79,7 @@ struct VideoWork {
         let latents = try sampler(videos.map(\.start), predictor: unet, random: &sources, progress: progress)
         for video in videos.indices {
             (videos[video].random, videos[video].latents) = (sources[video], latents[video])
-            // Only one chunk has a layout of its own; the next starts from where this one ends.
+            // Only the first chunk uses the layout video. The next starts from where this one ends.
             videos[video].start.firstLatent = lastLatent(video)
             videos[video].start.layout = nil
         }
@@ -109,8 +114,8 @@ struct VideoWork {
         return requests.indices.map { (embeddings[$0], embeddings[requests.count + $0]) }
     }
 
-    /// Latents of the first frame and, where there is one, of the layout. Draws: of the first frame where the layout
-    /// does not stand in for it, then of the layout.
+    /// Latents of the first frame and, where there is one, of the layout. Random numbers are drawn for the first frame,
+    /// unless the layout replaces it, and then for the layout.
     private func firstLatents(_ image: RGBImage, random: inout TorchNormalSource) throws
         -> (first: Tensor, layout: Tensor?)
     {

@@ -148,7 +148,8 @@ package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
             guard let file = customFiles[component] else { return nil }
             let layout = [summary["model"] ?? ""] + file.weights.map { "\($0.name) \($0.shape)" }
             guard !checkedLayouts.withLock({ $0.contains(layout) }) else { return nil }
-            // Half precision doubles in memory, and the layers keep packed copies.
+            // Loading takes about three times the file's size: 16-bit weights become 32-bit ones, and the layers keep packed
+            // copies.
             guard 3 * file.fileByteCount < ProcessMemory.available else {
                 return
                     "the \(component.rawValue) weights were not checked: this machine has too little memory"

@@ -92,7 +92,10 @@ package struct Guidance: Sendable, Hashable {
     }
 
     /// The mode that follows from the scales. Image guidance above 1 needs all three copies, whatever the text scale.
-    package var mode: Mode { image > 1 ? .both : text > 1 ? .text : .none }
+    package var mode: Mode {
+        if image > 1 { return .both }
+        return text > 1 ? .text : .none
+    }
 
     /// Combines the predictions `[copies, …]`, in the order of the table, to a guided one `[1, …]`.
     package func combine(_ predictions: Tensor) -> Tensor {

@@ -133,15 +133,16 @@ package struct TrainingSettings: Sendable {
     ///   - unet: the run's `unet_additional_kwargs`.
     ///   - data: its `train_data`.
     fileprivate init(unet: String, data: String) {
-        let method = unet.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?([a-z]+)/#)
-        let strength = unet.firstMatch(of: #/\bnoise_alpha: *([0-9.eE+-]+)/#)
-        noise = method.flatMap { InitialNoise(rawValue: String($0.1)) }
-        alpha = strength.flatMap { Double($0.1) }
+        let method = unet.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?(?<name>[a-z]+)/#)
+        let strength = unet.firstMatch(of: #/\bnoise_alpha: *(?<number>[0-9.eE+-]+)/#)
+        noise = method.flatMap { InitialNoise(rawValue: String($0.name)) }
+        alpha = strength.flatMap { Double($0.number) }
 
         // The size is one number, or a list of height and width in either of YAML's styles.
-        let size = data.firstMatch(of: #/\bsample_size:(?:\s*!!\S+)?[\s\[-]*([0-9]+)(?:\s*[,-]\s*([0-9]+))?/#)
-        let height = size.flatMap { Int($0.1) }
-        let width = size?.2.flatMap { Int($0) } ?? height
+        let size = data.firstMatch(
+            of: #/\bsample_size:(?:\s*!!\S+)?[\s\[-]*(?<height>[0-9]+)(?:\s*[,-]\s*(?<width>[0-9]+))?/#)
+        let height = size.flatMap { Int($0.height) }
+        let width = size?.width.flatMap { Int($0) } ?? height
         sizeOptions = GeneratorOptionValues([
             "height": height.map { .integer($0) }, "width": width.map { .integer($0) },
         ])
