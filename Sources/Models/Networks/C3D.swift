@@ -151,8 +151,14 @@ package struct C3D: Network {
                 source, config: config,
                 extras: [C3DMean.tensorName: [C3DMean.publishedShape, C3DMean.cutShape(config)]])
         }
-        let chainer = layers.flatMap { [("\($0).weight", "\($0)/W"), ("\($0).bias", "\($0)/b")] }
-        let known = Set(chainer.map { $0.1 })
+        // A file saved by Chainer calls the tensor `conv1a.weight` `conv1a/W`.
+        let chainer = layers.flatMap { layer in
+            [
+                (name: "\(layer).weight", nameInFile: "\(layer)/W"),
+                (name: "\(layer).bias", nameInFile: "\(layer)/b"),
+            ]
+        }
+        let known = Set(chainer.map(\.nameInFile))
         var places = Dictionary(uniqueKeysWithValues: names.subtracting(known).map { ($0, $0) })
         for (name, place) in chainer where names.contains(place) { places[name] = place }
         return RenamedWeights(source, places: places.mapValues { .tensor($0) })

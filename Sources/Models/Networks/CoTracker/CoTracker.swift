@@ -55,7 +55,7 @@ package struct CoTracker: Network {
     static let smallestSide = cell << (levels - 1)
     /// Channels of features, levels of the feature pyramid, and radius of the window that is compared in each.
     static let (featureWidth, levels, radius) = (128, 4, 3)
-    /// Sine and cosine of each component of a displacement, times so many frequencies.
+    /// The number of frequencies at which a displacement is encoded. Each gives four values: sine and cosine of x and of y.
     static let frequencies = 32
     /// Inputs of the transformer: displacement, correlations, features, update flag and visibility.
     static let tokenWidth =
@@ -189,13 +189,15 @@ package struct CoTracker: Network {
         let width = 2 + 4 * frequencies
         let result = Tensor(positions.shape.dropLast() + [width])
         let perFrame = positions.count / positions.shape[0]
+        // Each row of the result is: x, y, the waves of x, the waves of y. `index % 2` is 0 for x and 1 for y.
+        let frequencyStep: Float = 1000 / 32
         for index in 0..<positions.count {
             let displacement = positions.pointer[index] - positions.pointer[index % perFrame]
             let target = result.pointer + index / 2 * width
             target[index % 2] = displacement
             let waves = target + 2 + index % 2 * 2 * frequencies
             for wave in 0..<frequencies {
-                let angle = displacement * (31.25 * Float(wave))
+                let angle = displacement * (frequencyStep * Float(wave))
                 (waves[2 * wave], waves[2 * wave + 1]) = (sin(angle), cos(angle))
             }
         }
@@ -212,7 +214,7 @@ private struct TrackState {
 
     init(positions: Tensor, logits: Tensor) { (self.positions, self.logits) = (positions, logits) }
 
-    /// All points stay where they are asked for, in pixels `[N, 2]`, and are visible.
+    /// The initial guess: all points stay at their query positions (`[N, 2]`, in pixels), and a logit of 10 makes them visible.
     init(queries: Tensor) {
         positions = (queries * (1 / Float(CoTracker.cell))).reshaped([1] + queries.shape).tiled(
             CoTracker.window)

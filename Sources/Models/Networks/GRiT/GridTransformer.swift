@@ -86,7 +86,8 @@ struct GridBlock: Sendable {
     private func windows(_ joint: Tensor, height: Int, width: Int, side: Int) -> Tensor {
         let depth = joint.width / 3
         let layout = WindowLayout(images: joint.shape[0], height: height, width: width, side: side)
-        // The last row stands in the cells of windows beyond the grid: what the projection makes of zeros, its bias.
+        // Cells of a window that lie beyond the grid are zeros, which the projection maps to its bias. One extra row holds that
+        // bias, and `layout.cells` points all such cells to it.
         let padding = block.queryKeyValue.bias!.reshaped([1, joint.width])
         let rows = Tensor.stacked([joint.reshaped([-1, joint.width]), padding])
         let parts = layout.kinds.map { kind in
@@ -128,18 +129,21 @@ struct RelativePositions: Sendable {
         let (batch, count, size) = (queries.shape[0], queries.shape[1], rows.width)
         precondition(grid.height * grid.width == count, "\(grid) places for \(queries.shape)")
         let heads = queries.width / size
-        // Reversed, the terms of a query's keys follow each other from the query's own place.
-        let distances = (2 * keys.height - 1, 2 * keys.width - 1)
+        // Each query is multiplied by the vectors of all possible vertical distances, then of all horizontal ones. The tables are
+        // reversed, so that the terms for keys 0, 1, 2, … are consecutive, from an offset that depends on the query's position.
+        let distances = (vertical: 2 * keys.height - 1, horizontal: 2 * keys.width - 1)
         let table = Tensor.stacked([
-            Self.reversed(rows, length: distances.0), Self.reversed(columns, length: distances.1),
+            Self.reversed(rows, length: distances.vertical),
+            Self.reversed(columns, length: distances.horizontal),
         ])
         let products = Linear(weight: table, bias: nil)(queries.reshaped([batch * count * heads, size]))
-        let all = distances.0 + distances.1
+        let termsPerHead = distances.vertical + distances.horizontal
         if DeviceGraph.isRecording {
-            let cells = products.reshaped([batch, grid.height, grid.width, heads, all])
+            let cells = products.reshaped([batch, grid.height, grid.width, heads, termsPerHead])
             return AttentionBias(
                 rows: Self.terms(cells, axis: 1, from: keys.height - 1, count: keys.height),
-                columns: Self.terms(cells, axis: 2, from: distances.0 + keys.width - 1, count: keys.width))
+                columns: Self.terms(
+                    cells, axis: 2, from: distances.vertical + keys.width - 1, count: keys.width))
         }
         let down = Tensor([batch, count, heads * keys.height])
         let across = Tensor([batch, count, heads * keys.width])
@@ -148,11 +152,11 @@ struct RelativePositions: Sendable {
                 let (row, column) = (query % count / grid.width, query % count % grid.width)
                 for head in 0..<heads {
                     let place = query * heads + head
-                    let terms = products.pointer + place * all
+                    let terms = products.pointer + place * termsPerHead
                     (down.pointer + place * keys.height).update(
                         from: terms + keys.height - 1 - row, count: keys.height)
                     (across.pointer + place * keys.width).update(
-                        from: terms + distances.0 + keys.width - 1 - column, count: keys.width)
+                        from: terms + distances.vertical + keys.width - 1 - column, count: keys.width)
                 }
             }
         }

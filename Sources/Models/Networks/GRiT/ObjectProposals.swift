@@ -2,10 +2,11 @@ import Checkpoints
 import Foundation
 import Tensor
 
-/// Boxes that may hold something: a heat and four distances for every cell of every pyramid level.
+/// Proposes boxes that may contain an object.
 ///
-/// Levels share the head; each scales its distances. Shapes: maps `[B, H, W, C]`, finest first, to a list of
-/// proposals an image, best first.
+/// For every cell of every level of the feature pyramid, it predicts a *heat*, the probability that an object is centred there,
+/// and the distances to the four sides of its box. All levels share the layers, but each scales the distances by its own factor.
+/// Shapes: maps `[B, H, W, C]`, finest first, to a list of proposals for each image, best first.
 /// Source: Zhou et al. 2021 (arXiv 2103.07461), CenterNet2, without classes.
 struct ProposalHead: Sendable {
     /// A proposal and its score, the square root of its heat.
@@ -46,7 +47,8 @@ struct ProposalHead: Sendable {
     /// The heat before its sigmoid and the four distances, in strides, of every level: `[B, H, W, 5]`.
     func outputs(_ maps: [Tensor], trace: Trace? = nil) -> [Tensor] {
         maps.enumerated().map { index, map in
-            let result = output(tower.reduce(map) { $1.norm($1.convolution($0), activation: .relu) })
+            let result = output(
+                tower.reduce(map) { x, layer in layer.norm(layer.convolution(x), activation: .relu) })
             let heat = result.columns(0..<1)
             let distances = (result.columns(1..<5) * scales[index]).activated(.relu)
             trace?.recordImages("prop.heatmap\(index)", heat)
@@ -59,13 +61,14 @@ struct ProposalHead: Sendable {
     func callAsFunction(_ outputs: [Tensor], strides: [Int]) throws -> [[Proposal]] {
         try (0..<outputs[0].shape[0]).map { image in
             selected(
-                try zip(outputs, strides).flatMap {
-                    try candidates($0[image..<image + 1], stride: $1)
+                try zip(outputs, strides).flatMap { output, stride in
+                    try candidates(output[image..<image + 1], stride: stride)
                 })
         }
     }
 
-    /// The hottest cells of one level of one image, in no particular order of heat but always the same.
+    /// The boxes of the cells with the highest heat in one level of one image. Their order is deterministic, but not always by
+    /// heat.
     private func candidates(_ output: Tensor, stride: Int) throws -> [Proposal] {
         guard output.isFinite else {
             throw GRiT.notFinite("proposals that are not numbers; the image or the weights hold such values")
@@ -73,13 +76,16 @@ struct ProposalHead: Sendable {
         let (width, threshold) = (output.shape[2], config.proposalThreshold)
         var found: [Proposal] = []
         output.withElements { elements in
-            for cell in 0..<elements.count / 5 {
-                let heat = 1 / (1 + exp(-elements[cell * 5]))
+            // Each cell has the logit of its heat, followed by four distances.
+            let valuesPerCell = 5
+            for cell in 0..<elements.count / valuesPerCell {
+                let start = cell * valuesPerCell
+                let heat = 1 / (1 + exp(-elements[start]))
                 guard heat > threshold else { continue }
                 found.append(
                     Proposal(
                         box: Self.box(
-                            Array(elements[cell * 5 + 1..<cell * 5 + 5]), row: cell / width,
+                            Array(elements[start + 1..<start + valuesPerCell]), row: cell / width,
                             column: cell % width, stride: stride),
                         score: heat.squareRoot()))
             }
@@ -89,7 +95,7 @@ struct ProposalHead: Sendable {
             .map { found[$0] }
     }
 
-    /// The box of a cell from its distances left, top, right, bottom in strides; never without extent.
+    /// The box of a cell from its distances left, top, right, bottom in strides. Its sides are at least 0.01 pixels long.
     private static func box(_ distances: [Float], row: Int, column: Int, stride: Int) -> Box {
         let (x, y, step) = (
             Float(column * stride + stride / 2), Float(row * stride + stride / 2), Float(stride)
@@ -100,7 +106,7 @@ struct ProposalHead: Sendable {
             bottom: max(y + distances[3] * step, top + 0.01))
     }
 
-    /// The best proposals that differ; scores equal to the last one's stay as well.
+    /// The best `config.proposals` boxes after non-maximum suppression, and any further ones that tie with the last of them.
     private func selected(_ candidates: [Proposal]) -> [Proposal] {
         let scores = candidates.map(\.score)
         let kept = Suppression.kept(

@@ -47,6 +47,7 @@ final class DeviceDecoding {
         }
     }
 
+    /// The term of the attention mask that hides a key.
     private static let hidden: Float = -1e9
 
     private let graph: DeviceGraph
@@ -81,10 +82,12 @@ final class DeviceDecoding {
     func step(_ rows: [Row]) throws -> TokenShortlist {
         let slots = assignSlots(to: rows)
         var tokens = [[Int32]](repeating: [0], count: items * sizes.beams)
-        let excluded = Tensor([tokens.count, 1], filledWith: -1)
+        // Each slot may exclude one token from the choice. No token has a negative id.
+        let noToken: Float = -1
+        let excluded = Tensor([tokens.count, 1], filledWith: noToken)
         for (row, slot) in zip(rows, slots) {
             tokens[slot] = [row.token]
-            excluded.pointer[slot] = Float(row.excluded ?? -1)
+            excluded.pointer[slot] = row.excluded.map { Float($0) } ?? noToken
         }
         let embedded = try embed(tokens, steps.count).reshaped([items, sizes.beams, -1])
 
@@ -92,6 +95,7 @@ final class DeviceDecoding {
         let filler =
             steps.first ?? Tensor([memories.count * items, sizes.beams * memories[0].width], filledWith: 0)
         let earlier = steps + Array(repeating: filler, count: earlierSteps - steps.count)
+        // Says which values to compare when a device's results are checked against the CPU's; see `record` for the two outputs.
         let comparison = CPUComparison(pairs: { outputs in
             TokenShortlist.pairs(table: outputs[0].device, logits: outputs[0].cpu, excluded: excluded) + [
                 outputs[1]
@@ -142,10 +146,12 @@ final class DeviceDecoding {
         let earlier = Tensor.joined(inputs.suffix(earlierSteps)).reshaped([
             layers, items, -1, memories[0].width,
         ])
-        let context = Context(memories: Array(inputs[3..<3 + layers]), mask: inputs[1], earlier: earlier)
-        let logits = logits(inputs[0], context).reshaped([-1, sizes.vocabulary])
+        // As in `step`, these three inputs are followed by each layer's memory, and then by the earlier steps.
+        let (embedded, mask, excluded) = (inputs[0], inputs[1], inputs[2])
+        let context = Context(memories: Array(inputs[3..<3 + layers]), mask: mask, earlier: earlier)
+        let logits = logits(embedded, context).reshaped([-1, sizes.vocabulary])
         let added = Tensor.stacked(context.added).reshaped([layers * items, -1]).keptOnDevice()
         guard DeviceGraph.isRecording else { return [logits, added] }
-        return [TokenShortlist.table(of: logits, count: sizes.choices, excluded: inputs[2]), added]
+        return [TokenShortlist.table(of: logits, count: sizes.choices, excluded: excluded), added]
     }
 }

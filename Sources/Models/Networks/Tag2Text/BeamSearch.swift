@@ -10,7 +10,7 @@ import Tensor
 /// Source: beam search of transformers 4.33 with length penalty 1, no early stopping, no repetition penalty.
 package struct BeamSearch: Sendable {
     package var beams: Int
-    /// Tokens, prompt included, from which on a caption may end, and at which it must.
+    /// The shortest and the longest caption, in tokens and including the prompt.
     package var minLength: Int
     package var maxLength: Int
     package var end: Int32
@@ -27,7 +27,7 @@ package struct BeamSearch: Sendable {
 
     /// A step of all searches that are not done.
     package struct Step: Sendable {
-        /// Token sequences, those of one search behind each other.
+        /// The token sequences (*rows*), grouped by search.
         package let sequences: [[Int32]]
         /// Which row of the previous step each one continues.
         package let parents: [Int]
@@ -45,24 +45,26 @@ package struct BeamSearch: Sendable {
         precondition(Set(prompts.map(\.count)).count <= 1, "prompts of one length")
         var searches = prompts.map { Search(settings: self, prompt: $0) }
         var step = Step(sequences: prompts, parents: Array(prompts.indices), searches: Array(prompts.indices))
+        // The indices of the searches that are not done.
         var live = Array(prompts.indices)
         var length = prompts.first?.count ?? 0
         while !live.isEmpty, length < maxLength {
             let logits = try model(step)
             let rows = step.sequences.count / live.count
-            var (parents, going): ([Int], [Int]) = ([], [])
+            var (parents, continuing): ([Int], [Int]) = ([], [])
             let candidates = Self.candidates(
                 logits, scores: live.flatMap { searches[$0].scores }, end: length < minLength ? end : nil,
                 count: 2 * beams)
             for (place, index) in live.enumerated() {
                 let origins = searches[index].advance(Array(candidates[place * rows..<(place + 1) * rows]))
                 if !searches[index].isDone {
-                    going.append(place)
+                    continuing.append(place)
                     parents += origins.map { place * rows + $0 }
                 }
             }
-            live = going.map { live[$0] }
-            step = Step(sequences: live.flatMap { searches[$0].beams }, parents: parents, searches: going)
+            live = continuing.map { live[$0] }
+            step = Step(
+                sequences: live.flatMap { searches[$0].beams }, parents: parents, searches: continuing)
             length += 1
         }
         return searches.map { $0.best() }
@@ -96,10 +98,14 @@ package struct BeamSearch: Sendable {
 
         /// Takes the best continuations of every open sequence; returns which of these the new ones continue.
         mutating func advance(_ continuations: [[TokenChoice]]) -> [Int] {
-            let ranked = continuations.enumerated().flatMap { row, list in list.map { (row, $0) } }
-                .enumerated().sorted {
-                    ($1.element.1.score, $0.offset) < ($0.element.1.score, $1.offset)
-                }.map(\.element).prefix(2 * settings.beams)
+            let all = continuations.enumerated().flatMap { row, choices in
+                choices.map { (row: row, choice: $0) }
+            }
+            // The highest score first. Equal scores keep their order.
+            let order = all.indices.sorted { first, second in
+                (all[second].choice.score, first) < (all[first].choice.score, second)
+            }
+            let ranked = order.prefix(2 * settings.beams).map { all[$0] }
             var (origins, next, nextScores): ([Int], [[Int32]], [Float]) = ([], [], [])
             for (rank, (row, candidate)) in ranked.enumerated() {
                 if candidate.token == settings.end {
@@ -111,7 +117,7 @@ package struct BeamSearch: Sendable {
                 nextScores.append(candidate.score)
                 if next.count == settings.beams { break }
             }
-            let highest = ranked.first?.1.score ?? -.infinity
+            let highest = ranked.first?.choice.score ?? -.infinity
             (beams, scores) = (next, nextScores)
             let length = Float(beams.first?.count ?? 1)
             isDone =

@@ -171,12 +171,14 @@ struct WindowPartition: Sendable {
         // Windows differ only in whether they are the last of their row or column, where the roll brings the other
         // end of the grid in.
         let kinds = [(false, false), (false, true), (true, false), (true, true)].map { lower, right in
+            // The seams divide such a window into up to four regions, numbered 0 to 3. A term of −100 hides other regions.
             let regions = cells.map {
                 (lower && region($0.row) ? 2 : 0) + (right && region($0.column) ? 1 : 0)
             }
             let mask = regions.flatMap { query in regions.map { $0 == query ? Float(0) : -100 } }
             return terms + Tensor([1, area, area], mask).tiled(table.width).reshaped(terms.shape)
         }
+        // Each window gets its index in `kinds`: 2 if it is in the last row, plus 1 if it is in the last column.
         let last = across - 1
         return AttentionBias(
             .stacked(kinds),
