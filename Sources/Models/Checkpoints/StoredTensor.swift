@@ -33,7 +33,12 @@ struct StoredTensor: Sendable {
 
     /// Whether the elements lie in row-major order without gaps.
     var isContiguous: Bool {
-        count == 0 || zip(shape, zip(strides, Self.strides(of: shape))).allSatisfy { $0 == 1 || $1.0 == $1.1 }
+        guard count != 0 else { return true }
+        // The stride of an axis of length 1 is never used.
+        return zip(shape, zip(strides, Self.strides(of: shape))).allSatisfy { length, axisStrides in
+            let (actual, rowMajor) = axisStrides
+            return length == 1 || actual == rowMajor
+        }
     }
 
     /// What is wrong with a view of `available` elements, or nil when it lies inside.

@@ -80,7 +80,8 @@ enum NumpyReader {
     /// Bytes of an element of text: `U12` are 12 scalars of four bytes, `S12` 12 bytes.
     private static func textSize(_ code: String) -> Int? {
         guard let length = Int(code.dropFirst()), (0...longestText).contains(length) else { return nil }
-        return code.hasPrefix("U") ? 4 * length : code.hasPrefix("S") ? length : nil
+        if code.hasPrefix("U") { return 4 * length }
+        return code.hasPrefix("S") ? length : nil
     }
 
     /// An element of text, which zeros fill up; nil when it is none.
