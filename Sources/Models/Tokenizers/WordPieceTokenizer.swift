@@ -172,7 +172,7 @@ package struct WordPieceVocabulary: Sendable {
 struct SpecialStrings: Sendable {
     let all: [(scalars: [Unicode.Scalar], id: Int32)]
 
-    init(_ strings: [(String, Int32)]) { all = strings.map { (Array($0.0.unicodeScalars), $0.1) } }
+    init(_ strings: [(String, Int32)]) { all = strings.map { text, id in (Array(text.unicodeScalars), id) } }
 
     /// The text cut behind every special string; each part ends with one but the last.
     func cut(_ text: String) -> [(text: ArraySlice<Unicode.Scalar>, special: Int32?)] {
