@@ -27,7 +27,7 @@ extension Report {
         let magnitudes = means.map { abs($0 * metric.scale) }.filter { $0.isFinite && $0 > 0 }
         let largestValue =
             content.scores.lazy.filter { $0.metric == metric.id }.compactMap(\.value).map(abs).max() ?? 0
-        // A mean that is far below the single values is zero for all purposes.
+        // A mean of less than a hundredth of the largest single value is zero for all purposes.
         guard let smallest = magnitudes.filter({ 100 * $0 >= largestValue * metric.scale }).min() else {
             return metric.decimals
         }

@@ -232,7 +232,8 @@ public struct Comparison: Sendable, Codable, Equatable {
 extension ReportContent.SetValue {
     /// Whether more than half of the value comes from the set being small, or its 95 % margin is more than half of it.
     var isMostlyNoise: Bool {
-        let bias = result.approximateBias.map { abs($0) > abs(result.value) / 2 } ?? false
-        return bias || 2 * (result.standardError ?? 0) > abs(result.value) / 2
+        let isMostlyBias = result.approximateBias.map { abs($0) > abs(result.value) / 2 } ?? false
+        let margin = 2 * (result.standardError ?? 0)
+        return isMostlyBias || margin > abs(result.value) / 2
     }
 }

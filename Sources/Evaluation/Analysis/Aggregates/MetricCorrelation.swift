@@ -28,14 +28,16 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
         let metrics = content.metrics.map(\.id).filter { columns[$0] != nil }
         return metrics.indices.flatMap { first in
             metrics[(first + 1)...].compactMap { second -> MetricCorrelation? in
-                let pair = [columns[metrics[first]] ?? [], columns[second] ?? []]
-                let both = videos.indices.filter { pair[0][$0] != nil && pair[1][$0] != nil }
+                let firstColumn = columns[metrics[first]] ?? []
+                let secondColumn = columns[second] ?? []
+                let both = videos.indices.filter { firstColumn[$0] != nil && secondColumn[$0] != nil }
                 guard both.count >= fewestVideos else { return nil }
                 let names = both.map { videos[$0].variantID }
-                let values = pair.map { column in centred(both.compactMap { column[$0] }, by: names) }
+                let x = centred(both.compactMap { firstColumn[$0] }, by: names)
+                let y = centred(both.compactMap { secondColumn[$0] }, by: names)
                 return MetricCorrelation(
-                    metric: metrics[first], other: second, pearson: Correlation.pearson(values[0], values[1]),
-                    spearman: Correlation.spearman(values[0], values[1]), videos: both.count)
+                    metric: metrics[first], other: second, pearson: Correlation.pearson(x, y),
+                    spearman: Correlation.spearman(x, y), videos: both.count)
             }
         }
     }

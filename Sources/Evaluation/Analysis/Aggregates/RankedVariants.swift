@@ -124,7 +124,7 @@ package struct Shortage: Hashable, Sendable {
         samples == 0 ? "other samples" : "\(samples) of \(CountText.text(expected, "sample"))"
     }
 
-    /// Whether a variant that lacks this many is still ranked.
+    /// Whether a variant that lacks this many samples is still ranked. It may lack a tenth of them.
     package static func tolerates(_ lacking: Int, of expected: Int) -> Bool { 10 * lacking <= expected }
 
     /// Returns nil if the variant has enough samples.

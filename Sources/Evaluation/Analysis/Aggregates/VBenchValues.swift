@@ -40,7 +40,8 @@ package struct VBenchValues {
         let most = VBenchCoverage.videosPerPrompt
         // Where no prompt has a second video, the number is still part of the sample's name.
         func number(_ video: ReportContent.VideoKey) -> UInt64 {
-            video.seed ?? video.sample.firstMatch(of: #/-([0-9]+)$/#).flatMap { UInt64($0.1) } ?? 0
+            video.seed ?? video.sample.firstMatch(of: #/-(?<number>[0-9]+)$/#).flatMap { UInt64($0.number) }
+                ?? 0
         }
         let numbered = scores.filter { number($0.video) < most }
         return (numbered.isEmpty ? scores : numbered).grouped(by: \.video.sample).flatMap { $0.prefix(most) }

@@ -175,7 +175,8 @@ extension RegressionGate.Check {
         }
         let failed = scores.count { $0.status == .failed }
         let tried = failed + scores.count { $0.status == .scored }
-        return 10 * failed > tried ? "\(failed) of \(tried) videos failed in both models" : nil
+        let moreThanATenthFailed = 10 * failed > tried
+        return moreThanATenthFailed ? "\(failed) of \(tried) videos failed in both models" : nil
     }
 
     /// Sets the outcome and, if it stays undecided, the reason and the number of samples needed.
@@ -260,9 +261,10 @@ extension RegressionGate.Check {
         // A run that stops early takes its samples in `order`, and tests only at certain sample counts. Find the last sample
         // that the test has used, skipping the missing ones. Only videos up to the next such count were needed.
         let gaps = Set(missing.map(\.sample))
-        let lastUsedIndex = order.indices.filter { !gaps.contains(order[$0]) }.prefix(samples).last ?? -1
+        let lastUsedIndex = order.indices.filter { !gaps.contains(order[$0]) }.prefix(samples).last
+        let takenCount = lastUsedIndex.map { $0 + 1 } ?? 0
         let needed = Set(
-            order.prefix(SequentialTest.sampleCounts(upTo: order.count).first { $0 > lastUsedIndex } ?? 0))
+            order.prefix(SequentialTest.sampleCounts(upTo: order.count).first { $0 >= takenCount } ?? 0))
         return missing.count { needed.contains($0.sample) }
     }
 }

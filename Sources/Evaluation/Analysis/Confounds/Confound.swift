@@ -201,6 +201,8 @@ extension Assessment {
         }
         // Even without a verdict the order of the means has to hold, because tables print the best one in bold.
         guard verdict.isDifference else { return onAllSamples * onRemainingSamples >= 0 }
-        return onAllSamples * onRemainingSamples > 0 && 2 * abs(onRemainingSamples) > abs(onAllSamples)
+        let keepsSign = onAllSamples * onRemainingSamples > 0
+        let keepsMoreThanHalf = 2 * abs(onRemainingSamples) > abs(onAllSamples)
+        return keepsSign && keepsMoreThanHalf
     }
 }

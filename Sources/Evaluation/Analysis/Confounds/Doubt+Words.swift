@@ -75,7 +75,8 @@ extension [Doubt.Entry] {
         if pairs[0].doubt.outcome == .allowed { return "\(cause), but were tested on request in \(metrics)." }
         let count = Set(pairs.map { Set($0.variants) }).count
         let subject = count == 1 ? "1 pair" : "\(count) pairs"
-        let verb = audience == .forecast ? "may not be" : count == 1 ? "is not" : "are not"
+        let isNot = count == 1 ? "is not" : "are not"
+        let verb = audience == .forecast ? "may not be" : isNot
         return "\(cause), so \(subject) \(verb) tested in \(metrics)."
             + (advice.isEmpty ? "" : " To get a verdict, \(advice).")
     }

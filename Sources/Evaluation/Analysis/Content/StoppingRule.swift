@@ -15,10 +15,10 @@ package struct StoppingRule: Sendable, Hashable, Codable {
 
     /// Ids of the metrics that have to be decided.
     package var metrics: [String]
-    /// The comparisons that have to be decided: those with a stated baseline, or else the planned ones and all pairs that these do
-    /// not cover.
+    /// The comparisons that have to be decided. If the user has named a baseline, each model is compared with it. Otherwise these
+    /// are the pairs of models that differ in one setting, and every pair with a model that is in no such pair.
     package var pairs: [Pair]
-    /// The seed of the order.
+    /// The seed with which the samples were shuffled into `order`.
     package var seed: UInt64
     /// All samples of the test set, in the order in which they are taken.
     package var order: [String]
@@ -31,22 +31,27 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     /// The numbers of samples after which the comparisons are tested.
     package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }
 
-    /// The numbers of samples after which kernel distances are tested.
+    /// The same for kernel distances such as KID, which have one value for the whole set and are tested less often.
     package var kernelSampleCounts: [Int] { SequentialKernelTest.sampleCounts(upTo: order.count) }
 }
 
-/// How the samples of a column were taken in a run that stops early. It stays with the column when runs are joined.
+/// The part of a `StoppingRule` that concerns one model of the run.
+///
+/// A report may join several runs with different rules. Each column of scores (one model in one metric) therefore keeps this
+/// record of its own run, so that the report can repeat the run's tests.
 package struct SampleSequence: Sendable, Equatable {
     /// All samples of the test set, in the order in which they were taken.
     package var order: [String]
     /// The number of comparisons that share the significance level.
     var comparisons: Int
+    /// See `StoppingRule.clearsMargin`.
     var clearsMargin: Bool
-    /// The position of the model in its run, and those of the models that the run compared it with.
+    /// The index of the model among the models of its run.
     var position: Int
+    /// The indices of the models that were its baselines in the run's comparisons.
     var baselines: Set<Int>
 
-    /// - Parameter ids: those of the run's variants.
+    /// - Parameter ids: the ids of all models of the run, in which `position` is an index.
     package init(_ rule: StoppingRule, position: Int, among ids: [String]) {
         order = rule.order
         comparisons = max(1, rule.pairs.count)

@@ -77,7 +77,7 @@ package struct FoundDefect: Sendable, Hashable, Codable {
 
     private enum CodingKeys: String, CodingKey { case kind, variant, title, samples, inspected, remedy }
 
-    /// Whether it makes all scores of the variant doubtful.
+    /// Whether it affects at least half of the videos, which makes all scores of the variant doubtful.
     package var isSevere: Bool { 2 * samples.count >= inspected }
 
     var isMentioned: Bool {

@@ -123,7 +123,8 @@ package enum ComponentLevel {
         if level == Ablation.level(isOn: true) { return true }
         if level == Ablation.level(isOn: false) { return false }
         let spelling = Spelling(level)
-        return on.contains(spelling) ? true : off.contains(spelling) ? false : nil
+        if on.contains(spelling) { return true }
+        return off.contains(spelling) ? false : nil
     }
 
     package static func isOff(_ level: String?) -> Bool { level.flatMap(isOn) == false }
