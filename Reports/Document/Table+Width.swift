@@ -21,24 +21,32 @@ extension Table {
         return table
     }
 
-    var narrowestWidth: Double { columns.indices.map(narrowestWidth(of:)).reduce(1, +) }
+    /// The pixels that the table needs on GitHub if every cell wraps wherever it can.
+    var narrowestWidth: Double {
+        let outerBorder = 1.0
+        return columns.indices.map(narrowestWidth(of:)).reduce(outerBorder, +)
+    }
 
     /// The pixels that a column needs on GitHub. Browsers break text at spaces, but an interval should stay on one line.
     private func narrowestWidth(of column: Int) -> Double {
+        // GitHub pads a cell by 13 pixels on each side, and draws a border of 1 pixel.
         let padding = 27.0
         var widest = TextWidth.ofLongestWord(in: columns[column].title, isBold: true)
         for row in rows {
             let cell = row[column]
             for span in cell.spans {
                 let isBold = if case .strong = span { true } else { cell.emphasis == .best }
-                // What follows without a space stays on the same line.
+                // Remarks follow a cell's text in this order: footnote signs, the interval (`margin`), other text, and `(n=…)`.
+                // The signs stay on the text's line. Without an interval, so does the other text up to its first space.
                 let attached = cell.remarks.margin == nil ? cell.remarks.other.prefix { $0 != " " } : ""
                 widest = max(
                     widest,
                     TextWidth.ofLongestWord(in: span.plain + cell.remarks.signs + attached, isBold: isBold))
             }
+            // The interval's text begins with a space, at which the line can break.
+            let interval = (cell.remarks.margin?.text ?? "").dropFirst()
             widest = max(
-                widest, TextWidth.pixels((cell.remarks.margin?.text ?? "").dropFirst(), isBold: false),
+                widest, TextWidth.pixels(interval, isBold: false),
                 TextWidth.ofLongestWord(in: cell.remarks.other + cell.remarks.countText, isBold: false))
         }
         return widest + padding
@@ -65,7 +73,8 @@ enum TextWidth {
             default: sum + (isWide(character) ? 20 : 13.4)
             }
         }
-        return regular * (isBold ? 1.13 : 1)
+        let boldFactor = 1.13
+        return regular * (isBold ? boldFactor : 1)
     }
 
     /// The width in a fixed-width font, in characters.
@@ -74,6 +83,7 @@ enum TextWidth {
     /// Whether a character takes two columns, as emoji and the scripts of East Asia do.
     private static func isWide(_ character: Character) -> Bool {
         guard !character.isASCII, let scalar = character.unicodeScalars.first else { return false }
+        // Hangul letters, Chinese and Japanese, Hangul syllables, further ideographs, and full-width forms.
         let ranges: [ClosedRange<UInt32>] = [
             0x1100...0x115F, 0x2E80...0xA4CF, 0xAC00...0xD7A3, 0xF900...0xFAFF, 0xFF00...0xFF60,
         ]

@@ -100,7 +100,9 @@ extension SelectedResults {
             document.map { TableExcerpt.Part($0, testSet: parts.count > 1 ? part.name : nil) }
         }
         var excerpt = TableExcerpt(tableParts)
-        excerpt.warnings = zip(parts, documents).filter { $1 == nil }.map { "\($0.0.name) has no such table" }
+        excerpt.warnings = zip(parts, documents).filter { _, document in document == nil }.map { part, _ in
+            "\(part.name) has no such table"
+        }
         return tableParts.isEmpty ? nil : excerpt
     }
 

@@ -68,8 +68,10 @@ package struct TableExcerpt: Excerpt {
             let cells = row.map { $0.plain + $0.suffix }
             let keys = cells.prefix(table.keyColumns ?? 1)
             let fields = zip(titles, cells).dropFirst(keys.count).filter { $1 != NumberFormat.missing }
-            let short = fields.filter { !WorstCaseSection.longColumns.contains($0.0) }
-            let long = WorstCaseSection.longColumns.flatMap { title in fields.filter { $0.0 == title } }
+            let short = fields.filter { title, _ in !WorstCaseSection.longColumns.contains(title) }
+            let long = WorstCaseSection.longColumns.flatMap { longTitle in
+                fields.filter { title, _ in title == longTitle }
+            }
 
             var lines = [keys.joined(separator: ", "), short.map { "\($0): \($1)" }.joined(separator: "; ")]
             lines += long.map { "\($0): \($1)" }

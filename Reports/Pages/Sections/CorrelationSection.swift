@@ -17,7 +17,9 @@ struct CorrelationSection: ReportSection {
             let pair = correlations.first {
                 Set([$0.metric, $0.other]) == [metrics[row].id, metrics[column].id]
             }
-            guard let value = column > row ? pair?.spearman : pair?.pearson else {
+            let isAboveDiagonal = column > row
+            let correlation = isAboveDiagonal ? pair?.spearman : pair?.pearson
+            guard let value = correlation else {
                 return Table.Cell(NumberFormat.missing)
             }
             return Table.Cell(

@@ -10,7 +10,9 @@ struct DriftSection: ReportSection {
     /// Whether drift is a main result. For clips of a few seconds it is a detail.
     var hasLongVideos: Bool {
         let timelines = content.timelinesOfModels
-        return 2 * timelines.count { $0.seconds >= 3.5 } > timelines.count
+        let longVideos = timelines.count { $0.seconds >= 3.5 }
+        let areMostLong = 2 * longVideos > timelines.count
+        return areMostLong
     }
 
     var blocks: [Block] {

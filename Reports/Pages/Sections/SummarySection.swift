@@ -212,7 +212,9 @@ extension ReportSection {
         let families: [MetricFamily?] = MetricFamily.allCases + [nil]
         let groups =
             (families.map { ($0?.title ?? "Others", ranked[$0] ?? []) }
-            + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { !$0.1.isEmpty }
+            + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { _, members in
+                !members.isEmpty
+            }
         var table = Table(
             name, title: [],
             columns: Table.texts("Metric") + Table.numbers(content.variants.map(\.title))
