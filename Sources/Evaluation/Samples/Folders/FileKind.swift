@@ -78,11 +78,13 @@ package enum FileKind: Sendable {
     package init(path: String) {
         // Table cells are tested too, and may be long texts.
         let ending = path.utf8.count > Int(PATH_MAX) ? "" : path.fileEnding
-        self =
-            FileName.videoEndings.contains(ending)
-            ? .video
-            : MediaContents.imageExtensions.contains(ending)
-                ? .image : Self.textEndings.contains(ending) ? .text : .other
+        if FileName.videoEndings.contains(ending) {
+            self = .video
+        } else if MediaContents.imageExtensions.contains(ending) {
+            self = .image
+        } else {
+            self = Self.textEndings.contains(ending) ? .text : .other
+        }
     }
 
     static let animatedEndings: Set = ["png", "apng", "webp", "gif"]

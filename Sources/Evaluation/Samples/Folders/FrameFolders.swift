@@ -25,17 +25,21 @@ extension FolderContents {
                 around[outer, default: (0, 0)].frames += isCandidate ? 1 : 0
             }
         }
-        let plain = candidates.filter { !FolderKind.isAboutVideos($0.0 + "frame") }
+        // `isAboutVideos` takes the path of a file, so a made-up name is added.
+        let plain = candidates.filter { folder, _ in !FolderKind.isAboutVideos(folder + "frame") }
         // Frames may be in `clip/images`. Such a folder name marks inputs or previews only if there are other videos.
         let hasNoOtherVideos = plain.isEmpty && around[""]?.videos == 0
         let videoNames = Set(listings.flatMap(\.videos).map(\.withoutEnding))
         let found = (hasNoOtherVideos ? candidates : plain).filter { folder, frames in
             let outer = FileTree.folders(around: folder)
-            let countsInParent = around[outer[outer.count - 2]] ?? (0, 0)
+            // The last of `outer` is the folder itself.
+            let parent = outer[outer.count - 2]
+            let countsInParent = around[parent] ?? (0, 0)
             // Where video files outnumber frame folders, a folder counts as a video only if it is neither the frames of one of
             // those files nor a still of each. A few images may be stills, too.
+            let fewestFrames = 8
             let isLikeVideos =
-                frames.count >= 8 && frames.count != countsInParent.videos
+                frames.count >= fewestFrames && frames.count != countsInParent.videos
                 && !videoNames.contains(folder.fileName)
                 && videoNames.isDisjoint(with: frames.map(\.withoutEnding))
             return !areOfVideos(outer, around)
@@ -88,9 +92,10 @@ extension FolderContents {
         // Decoding will name a damaged one.
         let frames = paths.prefix(4).compactMap { try? VideoReader(path: $0).next() }
         guard frames.count > 1 else { return true }
+        let largestChange = 40.0
         return zip(frames, frames.dropFirst()).contains { frame, next in
             (frame.width, frame.height) == (next.width, next.height)
-                && frame.meanAbsoluteDifference(to: next) < 40
+                && frame.meanAbsoluteDifference(to: next) < largestChange
         }
     }
 
@@ -106,10 +111,12 @@ extension FolderContents {
             let steps = zip(frames, frames.dropFirst()).map { $0.meanAbsoluteDifference(to: $1) }
             let leaps = zip(frames, frames.dropFirst(2)).map { $0.meanAbsoluteDifference(to: $1) }
             // In a video, changes add up: a leap over two frames is nearly the sum of its two steps. For photos it is half of it.
-            let growing = leaps.indices.count { leaps[$0] > 0.55 * (steps[$0] + steps[$0 + 1]) }
+            let clearlyOverHalf = 0.55
+            let growing = leaps.indices.count { leaps[$0] > clearlyOverHalf * (steps[$0] + steps[$0 + 1]) }
             // The change that noise and compression cause in a static scene, in 8-bit values.
             let noise = 2.0
             let isStatic = steps.allSatisfy { $0 < noise }
+            // It is enough that three quarters of the leaps grow.
             let changesAddUp = 4 * growing >= 3 * leaps.count
             return isStatic || changesAddUp
         }

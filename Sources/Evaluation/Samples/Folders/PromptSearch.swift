@@ -168,7 +168,8 @@ extension PromptSearch {
             func addsPrompts(_ reading: InputQuestion.Trials.Reading) -> Bool {
                 let given = reading.samples.filter(\.hasPrompt)
                 let sentences = given.compactMap(\.prompt).count(where: ColumnTable.isSentence)
-                return (claimsPrompts || 2 * sentences > given.count)
+                let areMostSentences = 2 * sentences > given.count
+                return (claimsPrompts || areMostSentences)
                     && !Set(given.map(\.fileAndPrompt)).isSubset(of: known)
             }
             let trials = trials(of: possibleAnswers(for: candidate))

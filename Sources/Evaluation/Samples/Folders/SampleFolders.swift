@@ -212,7 +212,8 @@ extension FolderScan {
     /// Throws a question if the images look like pairs of first and last frames, unless the last frames have prompts of their
     /// own.
     private func requireFirstFrames(among samples: [Sample]) throws {
-        guard 2 * Set(samples.compactMap(\.prompt)).count <= samples.count,
+        let hasAtMostOnePromptPerPair = 2 * Set(samples.compactMap(\.prompt)).count <= samples.count
+        guard hasAtMostOnePromptPerPair,
             let frames = FramePairs(samples.map { tree.relative($0.file ?? "") })
         else { return }
 

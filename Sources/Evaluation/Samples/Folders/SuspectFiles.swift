@@ -190,6 +190,7 @@ extension SuspectFiles {
         let twins = Set(counterpartKeys)
         let mostHaveCounterparts = 2 * counterpartKeys.count > others.count
         let areOthersGenerated = others.allSatisfy { !Self.generatedWords.isDisjoint(with: words[$0]) }
+        // At least a tenth of the videos.
         let areManyMarked = marked.count > 1 && 10 * marked.count >= model.count
         var finding = Finding()
         for index in marked {
@@ -240,6 +241,7 @@ extension SuspectFiles {
             let video = videos[index]
             let folders = video.parts.dropLast()
             // The whole video has the name of the part's folder, or the beginning of the part's own name.
+            // That beginning ends at one of the last three separators.
             let ends = video.name.indices.dropFirst().filter { "_-. ".contains(video.name[$0]) }.suffix(3)
             let names = ends.reversed().map { String(video.name[..<$0]) } + folders.suffix(1)
             for name in names {
@@ -294,12 +296,16 @@ extension SuspectFiles {
         }
         let jobs = copies.twins(by: \.job).map { $0.sorted { $0.number < $1.number } }
         let growing = jobs.filter(isGrowing)
-        guard let first = growing.first, 2 * growing.count > jobs.count,
-            growing.count > 1 || first[1].number - first[0].number > 1,
-            DuplicateVideos.compared(
-                videos[first[0].index].path, videos[first[1].index].path, "is extended by", Self.isExtended)
-                == true
-        else { return Finding() }
+        let doMostJobsGrow = 2 * growing.count > jobs.count
+        guard let firstJob = growing.first, doMostJobsGrow else { return Finding() }
+        let shorter = firstJob[0]
+        let longer = firstJob[1]
+        // A single series with consecutive numbers is more likely one of samples that happen to grow.
+        guard growing.count > 1 || longer.number - shorter.number > 1 else { return Finding() }
+        // `compared` remembers the result of the test under the given phrase.
+        let isExtended = DuplicateVideos.compared(
+            videos[shorter.index].path, videos[longer.index].path, "is extended by", Self.isExtended)
+        guard isExtended == true else { return Finding() }
         let unfinished = growing.flatMap { $0.dropLast() }
         return Finding(
             indices: unfinished.map(\.index),
@@ -347,12 +353,14 @@ extension SuspectFiles {
 
     private func contactSheets(in model: Range<Int>) -> Finding {
         let folders = Dictionary(grouping: model) { videos[$0].parts.dropLast().joined(separator: "/") }
+        // The videos that are named like a folder of several videos. They count only if they are at most a third of all.
         let named = model.filter { folders[videos[$0].parts.joined(separator: "/")]?.count ?? 0 > 1 }
         let areFew = named.count * 3 <= model.count && named.count <= Self.mostSheets
         return Finding(indices: ((areFew ? named : []) + oversized(in: model)).uniqued())
     }
 
-    /// Cost: opens only a few files, and only if some are twice as large as the median.
+    /// Returns the few videos whose frames are much larger than those of the videos of median file size. To save time, it opens
+    /// only files that are nearly twice (1.9 times) as large as the median.
     private func oversized(in model: Range<Int>) -> [Int] {
         guard model.count > Self.comparedVideos else { return [] }
         let bytes = Dictionary(uniqueKeysWithValues: model.map { ($0, byteCount(of: $0) ?? 0) })
@@ -371,12 +379,13 @@ extension SuspectFiles {
         return larger.count <= Self.mostSheets ? larger : []
     }
 
+    /// Whether the frames of a video have at least one and a half times as many pixels as those of another.
     private static func hasLargerFrames(_ path: String, than other: String) throws -> Bool {
-        let areas = try [path, other].map { file -> Int in
+        func area(of file: String) throws -> Int {
             let properties = try MediaDecoder().head(of: file).properties
             return properties.width * properties.height
         }
-        return 2 * areas[0] >= 3 * areas[1]
+        return try 2 * area(of: path) >= 3 * area(of: other)
     }
 
     private func byteCount(of index: Int) -> Int? {

@@ -269,7 +269,11 @@ extension VideoSet {
                 let (file, kind) = (path(index), FileKind(path: path(index)))
                 if hasVideos, kind == .text || kind == .image && (try? MediaContents(of: file)) != .video {
                     let isUsed = scan.used.contains(file.fileName)
-                    counts.dismiss(file, as: isUsed ? nil : kind == .text ? .text : .picture)
+                    if isUsed {
+                        counts.dismiss(file, as: nil)
+                    } else {
+                        counts.dismiss(file, as: kind == .text ? .text : .picture)
+                    }
                     nonVideos.insert(index)
                 } else if var sample = found[file.fileName] {
                     (sample.id, sample.video) = (samples[index].id, file)

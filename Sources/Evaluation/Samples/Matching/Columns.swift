@@ -1,17 +1,22 @@
 /// The key and the seed that one matching rule derives from each name. Names with equal keys belong to the same sample.
 ///
-/// Both arrays are indexed like `Matcher.items`. A negative value means that the name has no key or no seed.
+/// Both arrays are indexed like `Matcher.items`. A name without a key or a seed has `absent`, the only negative value.
 ///
 /// For example, the rule that splits off seeds gives `cat_seed1.mp4` and `cat.png` the same key, which stands for "cat". The
 /// video also gets the seed 1. The two names come from different lists (videos and images), so they form a pair.
 struct Columns {
+    static let absent: Int32 = -1
+
     var keys: [Int32]
     var seeds: [Int32]
 
     init(count: Int) {
-        keys = [Int32](repeating: -1, count: count)
+        keys = [Int32](repeating: Self.absent, count: count)
         seeds = keys
     }
+
+    /// The number after the largest key, from which new keys can be counted.
+    var firstUnusedKey: Int32 { (keys.max() ?? Self.absent) + 1 }
 
     /// Whether two names have equal keys and no different seeds.
     func fit(_ one: Int, _ other: Int) -> Bool {
@@ -42,7 +47,8 @@ struct Columns {
             let bySeed = other.count > 1 ? Dictionary(grouping: other) { seeds[$0] } : [:]
             for name in one {
                 let fitsEverySeed = seeds[name] < 0 || other.count == 1
-                let partners = fitsEverySeed ? Array(other) : (bySeed[seeds[name]] ?? []) + (bySeed[-1] ?? [])
+                let partners =
+                    fitsEverySeed ? Array(other) : (bySeed[seeds[name]] ?? []) + (bySeed[Self.absent] ?? [])
                 pairs += partners.lazy.filter { fit(name, $0) }.map { Pair(one: name, other: $0) }
             }
         }
@@ -66,7 +72,7 @@ struct Columns {
         }
         guard !repeatedSeeds.isEmpty else { return [] }
         return names.filter {
-            seeds[$0] < 0 || repeatedSeeds.contains(seeds[$0]) || repeatedSeeds.contains(-1)
+            seeds[$0] < 0 || repeatedSeeds.contains(seeds[$0]) || repeatedSeeds.contains(Self.absent)
         }
     }
 }

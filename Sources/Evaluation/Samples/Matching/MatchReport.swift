@@ -29,8 +29,8 @@ package struct MatchReport: Sendable, Hashable {
         rule = matching.rule
         self.videos = videos.count
         owner = use.owner
-        videosWithoutFile = matching.left[0].map { videos[$0] }
-        unused = matching.left[1].map { files[$0] }
+        videosWithoutFile = matching.unmatchedInFirstList.map { videos[$0] }
+        unused = matching.unmatchedInSecondList.map { files[$0] }
         // The example comes from the middle, because the first pair is right under almost any wrong order.
         example = matching.pairs.dropFirst(matching.pairs.count / 2).first.map {
             "\(videos[$0]) has \(files[$1])"
@@ -139,7 +139,7 @@ extension SampleMatching.Failure {
             let options = choices.compactMap { choice -> String? in
                 guard let matching = match(choice) else { return nil }
                 let total = matching.matches[0].count
-                let matched = total - matching.left[0].count
+                let matched = total - matching.unmatchedInFirstList.count
                 return "--match \(choice.rawValue) (matches \(matched) of \(CountText.text(total, owner)))"
             }
             return options.isEmpty

@@ -57,7 +57,7 @@ extension Matcher {
 
     private func result(_ rule: SampleMatching.Rule?, _ columns: Columns, _ pairs: [Pair]) -> SampleMatching {
         let partners = Partners(pairs, items, lists: lists.count)
-        let first = Int(columns.keys.max() ?? -1) + 1
+        let first = Int(columns.firstUnusedKey)
         var matches = items.indices.map { name in
             let (key, seed) = (Int(columns.keys[name]), columns.seeds[name])
             return SampleMatching.MatchedSample(
@@ -88,46 +88,73 @@ extension Matcher {
         return names[vocabulary.naturalOrder(of: names)[0]]
     }
 
-    /// Throws if an unmatched name fits several other unmatched names.
+    /// A name that fits several names of another list equally well.
+    private struct Ambiguity {
+        var name: Int
+        var rivals: [Int]
+    }
+
+    /// Throws if a step was given up as ambiguous, and no other step has matched the names in question.
     private func refuseAmbiguity(_ found: Found) throws(SampleMatching.Failure) {
-        func refuse(_ name: Int, _ rivals: [Int]) throws(SampleMatching.Failure) {
-            throw .ambiguous(items[name].name.text, rivals.sorted().map { items[$0].name.text })
-        }
         for (columns, truncatedNames) in found.ambiguousSteps {
-            // Only the first ambiguity is reported, ordered by the pair of lists and then by position.
-            var first: (order: [Int], name: Int, rivals: [Int])?
-            for (one, other) in columns.groups(items) {
-                for (names, others) in [(one, other), (other, one)] {
-                    let lists = [names, others].map { items[$0[$0.startIndex]].list }
-                    let unmatched = others.filter { !found.partners.has($0, in: lists[0]) }
-                    guard unmatched.count > 1 else { continue }
-                    let byFolder = Dictionary(grouping: unmatched) {
-                        found.matchesWithinFolders ? items[$0].innerFolder : []
-                    }
-                    for name in columns.ambiguousNames(names, among: others, items, shares: use.sharesFiles)
-                    where !found.partners.has(name, in: lists[1]) {
-                        let nearest = others.first { columns.fit(name, $0) } ?? name
-                        let order = lists.sorted() + (lists[0] < lists[1] ? [name] : [nearest, 1, name])
-                        if let first, first.order.lexicographicallyPrecedes(order) { continue }
-                        let folder = found.matchesWithinFolders ? items[name].innerFolder : []
-                        let near =
-                            folder.isEmpty ? unmatched : (byFolder[folder] ?? []) + (byFolder[[]] ?? [])
-                        let rivals = near.filter { columns.fit(name, $0) }
-                        if rivals.count > 1 { first = (order, name, rivals) }
-                    }
-                }
-            }
-            if let first { try refuse(first.name, first.rivals) }
-            for (name, texts) in truncatedNames {
-                let unmatched = texts.filter { text in
-                    !found.partners.has(text, in: items[name].list)
-                        && !(found.matchesWithinFolders && shareFolder(name, text) == false)
-                }
-                if unmatched.count > 1, !found.partners.has(name, in: items[unmatched[0]].list) {
-                    try refuse(name, unmatched)
+            let ambiguity =
+                firstAmbiguity(ofEqualKeys: columns, found)
+                ?? firstAmbiguity(ofTruncated: truncatedNames, found)
+            guard let ambiguity else { continue }
+            throw .ambiguous(
+                items[ambiguity.name].name.text, ambiguity.rivals.sorted().map { items[$0].name.text })
+        }
+    }
+
+    /// Returns an unmatched name whose key and seed fit several unmatched names of another list, as `cat.mp4` fits `cat.png` and
+    /// `cat.jpg`. Of several such names, it returns the first, ordered by the pair of lists and then by position.
+    private func firstAmbiguity(ofEqualKeys columns: Columns, _ found: Found) -> Ambiguity? {
+        /// The folder that confines a name's partners; empty if they may be anywhere.
+        func folder(of name: Int) -> [Word] { found.matchesWithinFolders ? items[name].innerFolder : [] }
+
+        var first: (order: [Int], ambiguity: Ambiguity)?
+        for (earlier, later) in columns.groups(items) {
+            // Both have one key, and the ambiguous name may be in either.
+            for (names, others) in [(earlier, later), (later, earlier)] {
+                let ownList = items[names[names.startIndex]].list
+                let otherList = items[others[others.startIndex]].list
+                let unmatched = others.filter { !found.partners.has($0, in: ownList) }
+                guard unmatched.count > 1 else { continue }
+                let unmatchedByFolder = Dictionary(grouping: unmatched, by: folder)
+                for name in columns.ambiguousNames(names, among: others, items, shares: use.sharesFiles)
+                where !found.partners.has(name, in: otherList) {
+                    // A name of the later list is ordered directly after the first name of the earlier list that it fits.
+                    let firstFitting = others.first { columns.fit(name, $0) } ?? name
+                    let order =
+                        ownList < otherList
+                        ? [ownList, otherList, name] : [otherList, ownList, firstFitting, 1, name]
+                    if let first, first.order.lexicographicallyPrecedes(order) { continue }
+
+                    let ownFolder = folder(of: name)
+                    let candidates =
+                        ownFolder.isEmpty
+                        ? unmatched : (unmatchedByFolder[ownFolder] ?? []) + (unmatchedByFolder[[]] ?? [])
+                    let rivals = candidates.filter { columns.fit(name, $0) }
+                    if rivals.count > 1 { first = (order, Ambiguity(name: name, rivals: rivals)) }
                 }
             }
         }
+        return first?.ambiguity
+    }
+
+    /// Returns the first unmatched name that is the beginning of several unmatched prompts.
+    private func firstAmbiguity(ofTruncated names: [(name: Int, texts: [Int])], _ found: Found) -> Ambiguity?
+    {
+        for (name, texts) in names {
+            let rivals = texts.filter { text in
+                !found.partners.has(text, in: items[name].list)
+                    && !(found.matchesWithinFolders && shareFolder(name, text) == false)
+            }
+            if rivals.count > 1, !found.partners.has(name, in: items[rivals[0]].list) {
+                return Ambiguity(name: name, rivals: rivals)
+            }
+        }
+        return nil
     }
 }
 
@@ -155,34 +182,36 @@ extension Matcher {
         let words = lists.indices.flatMap { list in
             found.rule == .number
                 ? texts(list, .number, plain: false)
-                : items[lists[list]].map { $0.read(plain: found.plain[list]).words }
+                : items[lists[list]].map { $0.read(finalNumberIsSeed: found.plain[list]).words }
         }
-        // Step 1: sort the names into series, such as `clip_N` of list 0. `numbers` gives the index of each series in `counts`.
-        var numbers: [SeriesKey: Int] = [:]
-        var counts: [NumberedNames] = []
-        let positions = items.indices.map { name -> (count: Int, number: Int)? in
+        // Step 1: sort the names into series, such as `clip_N` of list 0. A series is then known by its index in `allSeries`.
+        var seriesIndices: [SeriesKey: Int] = [:]
+        var allSeries: [NumberedNames] = []
+        let positions = items.indices.map { name -> (series: Int, number: Int)? in
             guard let (series, word) = Series.reading(words[name]), let number = vocabulary.value(word) else {
                 return nil
             }
             let list = items[name].list
             let seriesKey = SeriesKey(
                 list: list, series: series, folder: found.matchesWithinFolders ? items[name].innerFolder : [])
-            let index = numbers[seriesKey] ?? counts.count
-            if index == counts.count {
-                numbers[seriesKey] = index
-                counts.append(NumberedNames(list: list, series: series))
+            let index = seriesIndices[seriesKey] ?? allSeries.count
+            if index == allSeries.count {
+                seriesIndices[seriesKey] = index
+                allSeries.append(NumberedNames(list: list, series: series))
             }
-            if counts[index].names[number] == nil { counts[index].names[number] = name }
-            counts[index].first = min(counts[index].first, number)
+            if allSeries[index].names[number] == nil { allSeries[index].names[number] = name }
+            allSeries[index].first = min(allSeries[index].first, number)
             return (index, number)
         }
         let main = lists.enumerated().map { list, names in
-            Series.main(of: words[names]).flatMap { numbers[SeriesKey(list: list, series: $0, folder: [])] }
+            Series.main(of: words[names]).flatMap {
+                seriesIndices[SeriesKey(list: list, series: $0, folder: [])]
+            }
         }
         // Step 2: find the series that correspond to each other, and among them those that a shift would match better.
         var linkedSeries: Set<Pair> = []
         for pair in found.pairs {
-            if let one = positions[pair.one]?.count, let other = positions[pair.other]?.count {
+            if let one = positions[pair.one]?.series, let other = positions[pair.other]?.series {
                 linkedSeries.insert(Pair(one: one, other: other))
             }
         }
@@ -194,32 +223,34 @@ extension Matcher {
             }
         }
         let shifts = linkedSeries.sorted { ($0.one, $0.other) < ($1.one, $1.other) }.compactMap { link in
-            PossibleShift(counts[link.one], counts[link.other], hasPairs: !found.pairs.isEmpty).map {
-                (link, $0)
+            PossibleShift(allSeries[link.one], allSeries[link.other], hasPairs: !found.pairs.isEmpty).map {
+                (link: link, shift: $0)
             }
         }
         guard !shifts.isEmpty else { return nil }
         // Step 3: shift if only the main series are affected and they count the same samples. Otherwise the user must decide.
         let mains = main.compactMap(\.self)
         if !use.isStrict, mains.count == lists.count,
-            shifts.allSatisfy({ mains.contains($0.0.one) && mains.contains($0.0.other) }),
-            Self.areSame(mains.map { counts[$0] })
+            shifts.allSatisfy({ mains.contains($0.link.one) && mains.contains($0.link.other) }),
+            Self.areSame(mains.map { allSeries[$0] })
         {
             var columns = found.columns
             var keys: [Int: Int32] = [:]
-            let next = (columns.keys.max() ?? -1) + 1
+            let next = columns.firstUnusedKey
             for (name, position) in positions.enumerated() {
-                guard let position, position.count == main[items[name].list] else { continue }
-                let index = position.number - counts[position.count].first
+                guard let position, position.series == main[items[name].list] else { continue }
+                let index = position.number - allSeries[position.series].first
                 if keys[index] == nil { keys[index] = next + Int32(keys.count) }
-                columns.keys[name] = keys[index] ?? -1
-                columns.seeds[name] = items[name].read(plain: found.plain[items[name].list]).seed ?? -1
+                columns.keys[name] = keys[index] ?? Columns.absent
+                columns.seeds[name] =
+                    items[name].read(finalNumberIsSeed: found.plain[items[name].list]).seed ?? Columns.absent
             }
             if columns.pairs(items, shares: use.sharesFiles) != nil { return columns }
         }
-        if let names = shifts.lazy.compactMap(\.1.example).first {
-            let texts = names.map { items[$0].name.text }
-            throw .numbering(texts[0], same: texts[1], neighbour: texts[2])
+        if let example = shifts.lazy.compactMap(\.shift.example).first {
+            throw .numbering(
+                items[example.name].name.text, same: items[example.sameNumber].name.text,
+                neighbour: items[example.samePosition].name.text)
         }
         return nil
     }
@@ -236,7 +267,7 @@ extension Matcher {
     private struct PossibleShift {
         /// A name, the other list's name with the same number, and the one at the same position. It is nil if no numbers are
         /// equal.
-        var example: [Int]?
+        var example: (name: Int, sameNumber: Int, samePosition: Int)?
 
         /// Returns nil if nothing suggests a shift.
         init?(_ one: NumberedNames, _ other: NumberedNames, hasPairs: Bool) {
@@ -251,7 +282,7 @@ extension Matcher {
             else { return nil }
             guard let number = equal.min(), let name = one.names[number], let same = other.names[number]
             else { return }
-            example = [name, same, other.names[number + distance] ?? one.names[number - distance] ?? same]
+            example = (name, same, other.names[number + distance] ?? one.names[number - distance] ?? same)
         }
     }
 }
@@ -262,8 +293,9 @@ private func areParts(_ one: some Collection<Int>, _ other: some Collection<Int>
     guard let first = one.min(), let last = one.max(), let start = other.min(), let end = other.max() else {
         return false
     }
+    let largestMeanGap = 16
     return first < end && start < last && Set(one).isDisjoint(with: other)
-        && max(last, end) - min(first, start) < 16 * (one.count + other.count)
+        && max(last, end) - min(first, start) < largestMeanGap * (one.count + other.count)
 }
 
 extension Matcher {
@@ -273,10 +305,10 @@ extension Matcher {
         var columns = Columns(count: items.count)
         var keys: [[Word]: Int32] = [:]
         for (name, item) in items.enumerated() {
-            let words = item.read(plain: false).words
+            let words = item.read(finalNumberIsSeed: false).words
             if keys[words] == nil { keys[words] = Int32(keys.count) }
-            columns.keys[name] = keys[words] ?? -1
-            columns.seeds[name] = item.read(plain: false).seed ?? -1
+            columns.keys[name] = keys[words] ?? Columns.absent
+            columns.seeds[name] = item.read(finalNumberIsSeed: false).seed ?? Columns.absent
         }
         let samples = lists.map { list in
             Set(list.filter { items[$0].hasCertainSeed }.map { columns.keys[$0] })
@@ -303,6 +335,7 @@ extension Matcher {
     /// If one model has `cat_1` and another `cat_1` and `cat_2`, the single video would be paired with both. So `cat_1` and
     /// `cat_2` become two samples. This is not done for a model that has only one video for at least half of its samples.
     private func separatingUnsharedNumbers(_ columns: Columns) -> Columns {
+        // For each key and list, the number of videos whose final number was read as a seed.
         var counts: [Int32: [Int: Int]] = [:]
         for (name, key) in columns.keys.enumerated()
         where columns.seeds[name] >= 0 && !items[name].hasCertainSeed {
@@ -314,18 +347,22 @@ extension Matcher {
                 keysWithOneVideo[list, default: []].append(key)
             }
         }
-        let few = keysWithOneVideo.filter { list, keys in
-            2 * keys.count < counts.values.count { $0[list] != nil }
+        let exceptions = keysWithOneVideo.filter { list, keys in
+            let samplesOfList = counts.values.count { $0[list] != nil }
+            return 2 * keys.count < samplesOfList
         }
-        let split = Set(few.values.joined())
+        let split = Set(exceptions.values.joined())
         guard !split.isEmpty else { return columns }
         var columns = columns
         var keys: [Int64: Int32] = [:]
-        let next = (columns.keys.max() ?? -1) + 1
+        let next = columns.firstUnusedKey
         for (name, key) in columns.keys.enumerated() where split.contains(key) && columns.seeds[name] >= 0 {
+            // The old key and the seed, packed into one number, identify the new sample.
             let video = Int64(key) << 32 | Int64(columns.seeds[name])
             let number = keys[video] ?? next + Int32(keys.count)
-            (keys[video], columns.keys[name], columns.seeds[name]) = (number, number, -1)
+            keys[video] = number
+            columns.keys[name] = number
+            columns.seeds[name] = Columns.absent
         }
         return columns
     }
@@ -353,11 +390,11 @@ extension Matcher {
     private func counted(_ list: Range<Int>) -> [Int]? {
         guard items[list].allSatisfy({ $0.words.count > 1 }) else { return nil }
         let numbers = Series.counters(of: items[list].map(\.words)).map { $0.first.flatMap(vocabulary.value) }
+        // A name without a number is sorted to the front, where it fails the test of the start.
         let indices = numbers.indices.sorted { numbers[$0] ?? -1 < numbers[$1] ?? -1 }
-        let start = indices.first.flatMap { numbers[$0] }
-        return (start == 0 || start == 1)
-            && indices.enumerated().allSatisfy { numbers[$1] == $0 + (start ?? 0) }
-            ? indices : nil
+        guard let start = indices.first.flatMap({ numbers[$0] }), start == 0 || start == 1 else { return nil }
+        let hasNoGap = indices.enumerated().allSatisfy { rank, index in numbers[index] == start + rank }
+        return hasNoGap ? indices : nil
     }
 
     /// Whether every list is one series, and no number is in two of them or between those of another.

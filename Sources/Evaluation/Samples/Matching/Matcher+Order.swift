@@ -21,23 +21,26 @@ extension Matcher {
         let unmatched = lists.map { $0.filter { !found.partners.has($0) } }
         guard !unmatched.contains(where: \.isEmpty) else { return nil }
         var columns = found.columns
+        // A group takes one position. It is a single name, or all seeds of one sample if the lists differ in length.
         var groups = unmatched.map { names in sorted(names.map { [$0] }) }
         var seeds: [Int: Word] = [:]
         if Set(groups.map(\.count)).count > 1, lists.count == 2, use != .models, use != .joined {
             // The videos come first, except for an import.
-            let videos = use == .import ? 1 : 0
-            let matches = SampleMatching.matches(inOneFolder: unmatched[videos].map { items[$0].name.text })
+            let videoList = use == .import ? 1 : 0
+            let matches = SampleMatching.matches(
+                inOneFolder: unmatched[videoList].map { items[$0].name.text })
             let samples = matches.indices.grouped { matches[$0].sample }
-            groups[videos] = sorted(samples.map { $0.map { unmatched[videos][$0] } })
-            for name in unmatched[videos] { seeds[name] = items[name].seed }
+            groups[videoList] = sorted(
+                samples.map { indices in indices.map { index in unmatched[videoList][index] } })
+            for name in unmatched[videoList] { seeds[name] = items[name].seed }
         }
         guard Set(groups.map(\.count)).count == 1 else { return nil }
 
-        let firstKey = (columns.keys.max() ?? -1) + 1
+        let firstKey = columns.firstUnusedKey
         for (position, names) in groups.flatMap({ $0.enumerated() }) {
             for name in names {
                 columns.keys[name] = firstKey + Int32(position)
-                columns.seeds[name] = seeds[name] ?? -1
+                columns.seeds[name] = seeds[name] ?? Columns.absent
             }
         }
         return columns

@@ -1,18 +1,21 @@
 // Finds prompts inside file names, among the text that a generator adds: `i2v-14B_1280*720_a_red_ball_20260301_100512`.
 //
 // That name matches the prompt "A red ball". Names and prompts are compared without case, spaces and punctuation, and a name may
-// hold only the beginning of a long prompt. Names are indices into `items`; the *holders* of a text are the entries of the prompt
-// list that have it.
+// hold only the beginning of a long prompt.
+//
+// Two lists are matched: the file names, and the *entries* of a list of prompts. Both are given as indices into `items`. The
+// result is a `Columns`, in which a name and its entry have the same key. `Found` is the best match so far.
 extension Matcher {
     /// A prompt without its spaces and punctuation, which generators replace or drop.
     private struct Text {
         var letters: [UInt8]
-        /// The names with this prompt.
-        var holders: [Int]
+        /// The entries that have this prompt.
+        var entries: [Int]
     }
 
     /// Shortest beginning of a prompt that counts, in bytes. Some scripts keep only 20 characters, spaces included.
     private static let shortestBeginning = 12
+    /// Shortest whole prompt that counts, in bytes.
     private static let shortestPrompt = 3
 
     /// The prompts that were found in names.
@@ -23,12 +26,14 @@ extension Matcher {
         var ambiguity: SampleMatching.Failure?
     }
 
-    /// Looks for prompts inside names, unless the names themselves have been matched. A name that fits several prompts gets none.
+    /// Replaces the match so far with that of prompts inside names, if this keeps all its pairs and adds more. A name that fits
+    /// several prompts gets none.
     ///
-    /// - Throws: `SampleMatching.Failure.ambiguous` if that is so for all names.
+    /// - Throws: `SampleMatching.Failure.ambiguous` if nothing has been matched, and every name with a prompt fits several.
     func addPromptsInNames(to found: inout Found) throws(SampleMatching.Failure) {
-        guard use == .prompts || use == .import, found.rule == nil || found.rule == .prompt,
-            !isComplete(found.partners), let contained = promptsInNames()
+        let isMatchedByOtherRule = found.rule != nil && found.rule != .prompt
+        guard use == .prompts || use == .import, !isMatchedByOtherRule, !isComplete(found.partners),
+            let contained = promptsInNames()
         else { return }
         if found.rule == nil, contained.pairs.isEmpty, let ambiguity = contained.ambiguity { throw ambiguity }
         guard Set(contained.pairs).isStrictSuperset(of: found.pairs) else { return }
@@ -42,33 +47,37 @@ extension Matcher {
     ///
     /// - Returns: nil if too few names contain a prompt.
     private func promptsInNames() -> Contained? {
-        let withPrompts = lists.filter { $0.contains(where: hasPrompt) }
-        guard lists.count == 2, withPrompts.count == 1,
-            let names = lists.first(where: { $0 != withPrompts[0] })
+        let listsWithPrompts = lists.filter { $0.contains(where: hasPrompt) }
+        guard lists.count == 2, listsWithPrompts.count == 1, let promptList = listsWithPrompts.first,
+            let names = lists.first(where: { $0 != promptList })
         else { return nil }
-        let texts = Dictionary(
-            grouping: withPrompts[0].filter { hasPrompt($0) && !repeatedLines.contains($0) }
-        ) {
-            letters(items[$0].prompt)
-        }.map { Text(letters: $0, holders: $1) }.sorted { $0.letters.lexicographicallyPrecedes($1.letters) }
+        let entries = promptList.filter { hasPrompt($0) && !repeatedLines.contains($0) }
+        let texts = Dictionary(grouping: entries) { letters(items[$0].prompt) }
+            .map { letters, entries in Text(letters: letters, entries: entries) }
+            .sorted { $0.letters.lexicographicallyPrecedes($1.letters) }
         let common = commonWords(of: names)
-        var found = Contained(columns: Columns(count: items.count))
-        var fitting = 0
+
+        var contained = Contained(columns: Columns(count: items.count))
+        var namesWithPrompt = 0
         for name in names {
-            let holders = longest(of: texts, in: items[name].words, common: common).flatMap(\.holders)
-            guard let holder = holders.first else { continue }
-            fitting += 1
-            guard holders.count == 1 else {
-                found.ambiguity =
-                    found.ambiguity ?? .ambiguous(items[name].name.text, holders.map { items[$0].name.text })
+            let fitting = longest(of: texts, in: items[name].words, common: common).flatMap(\.entries)
+            guard let entry = fitting.first else { continue }
+            namesWithPrompt += 1
+            guard fitting.count == 1 else {
+                contained.ambiguity =
+                    contained.ambiguity
+                    ?? .ambiguous(items[name].name.text, fitting.map { items[$0].name.text })
                 continue
             }
-            found.columns.keys[name] = Int32(holder)
-            found.columns.keys[holder] = Int32(holder)
-            found.columns.seeds[name] = items[name].read(plain: false).seed ?? -1
-            found.pairs.append(Pair(one: min(name, holder), other: max(name, holder)))
+            // The index of the entry serves as the key of both.
+            contained.columns.keys[name] = Int32(entry)
+            contained.columns.keys[entry] = Int32(entry)
+            contained.columns.seeds[name] = items[name].read(finalNumberIsSeed: false).seed ?? Columns.absent
+            contained.pairs.append(Pair(one: min(name, entry), other: max(name, entry)))
         }
-        return 2 * fitting > min(names.count, texts.count) ? found : nil
+        // A few names may contain a prompt by chance, so more than half of the possible pairs must be found.
+        let possiblePairs = min(names.count, texts.count)
+        return 2 * namesWithPrompt > possiblePairs ? contained : nil
     }
 
     private func letters(_ words: [Word]) -> [UInt8] { words.flatMap { vocabulary.text($0).utf8 } }
@@ -77,17 +86,20 @@ extension Matcher {
     private func commonWords(of names: Range<Int>) -> Set<Word> {
         var counts: [Word: Int] = [:]
         for name in names { for word in Set(items[name].words) { counts[word, default: 0] += 1 } }
-        return Set(counts.filter { $1 > 1 && 2 * $1 > names.count }.keys)
+        return Set(counts.filter { _, count in count > 1 && 2 * count > names.count }.keys)
     }
 
-    /// The prompts that fit the longest run of words. The run has to lie between numbers or common words. Otherwise, `a ball
-    /// rolls to the right` would count as the beginning of `a ball rolls to the left`.
+    /// Returns the prompts that begin with the longest possible run of a name's words.
+    ///
+    /// The run has to lie between *borders*: the ends of the name, or words that a generator has added. Otherwise, the name
+    /// `a_ball_rolls_to_the_right` would fit the prompt "a ball rolls to the left" through its first five words.
     ///
     /// - Parameter texts: sorted by their letters.
     private func longest(of texts: [Text], in words: [Word], common: Set<Word>) -> ArraySlice<Text> {
         func isNumber(_ index: Int) -> Bool {
             words.indices.contains(index) && Vocabulary.isNumber(words[index])
         }
+        /// Whether an index is outside the name, or that of a number, a common word, `seed`, or the letters in a hash.
         func isBorder(_ index: Int) -> Bool {
             guard words.indices.contains(index), !isNumber(index), !common.contains(words[index]) else {
                 return true
@@ -96,7 +108,7 @@ extension Matcher {
             let isInHash = text.allSatisfy(\.isHexDigit) && (isNumber(index - 1) || isNumber(index + 1))
             return text == "seed" || isInHash
         }
-        var best = texts[..<0]
+        var best: ArraySlice<Text> = []
         var bestLength = 0
         for start in words.indices {
             var run: [UInt8] = []
@@ -112,6 +124,7 @@ extension Matcher {
                 let mayFollowAnything = isWhole && isLong
                 let isLongEnough = isLong || isWhole && run.count >= Self.shortestPrompt
                 guard mayFollowAnything || isBorder(start - 1) && isLongEnough else { continue }
+                // A whole prompt is sorted before the longer ones that begin with it, and wins over them.
                 best = isWhole ? candidates.prefix(1) : candidates.prefix(Self.mostTexts)
                 bestLength = run.count
             }
@@ -133,62 +146,5 @@ extension Matcher {
         let start = first { !$0.letters.lexicographicallyPrecedes(run) }
         let end = first { run.lexicographicallyPrecedes($0.letters.prefix(run.count)) }
         return texts[start..<end]
-    }
-}
-
-// Gives one line of prompts to all seeds of a sample: `sample_0000_0` and `sample_0000_1` both get the first line.
-extension Matcher {
-    /// Returns keys that pair samples with lines, or nil unless every video has a seed and there are as many samples as lines.
-    ///
-    /// - Parameter isAsked: whether the user asked for the order. Otherwise the samples have to be numbered.
-    func linesForSeeds(isAsked: Bool) -> Columns? {
-        guard use == .prompts, lists.count == 2, items[lists[1]].allSatisfy({ $0.name.path == nil }),
-            let seeded = seededNames()
-        else { return nil }
-        func sample(_ name: Int) -> [Word] { items[name].folderWords.flatMap(\.self) + seeded[name].words }
-        let samples = lists[0].grouped(by: sample)
-        let series = Set(samples.map { Series.reading(sample($0[0]))?.series })
-        guard samples.count == lists[1].count, isAsked || series.count == 1 && !series.contains(nil) else {
-            return nil
-        }
-        // A plain number is a seed only if the samples share it.
-        let seeds = Set(seeded.map(\.seed))
-        guard
-            items[lists[0]].allSatisfy(\.hasCertainSeed)
-                || 4 * lists[0].count >= 3 * samples.count * seeds.count
-        else { return nil }
-        var vocabulary = vocabulary
-        let names = samples.map { sample($0[0]).map(self.vocabulary.text).joined(separator: " ") }
-        var columns = Columns(count: items.count)
-        for (line, index) in vocabulary.naturalOrder(of: names).enumerated() {
-            columns.keys[lists[1].lowerBound + line] = Int32(line)
-            for name in samples[index] {
-                columns.keys[name] = Int32(line)
-                columns.seeds[name] = seeded[name].seed
-            }
-        }
-        return columns
-    }
-
-    private struct SeededWords {
-        var words: [Word]
-        var seed: Word
-    }
-
-    /// The names of the first list, split into sample and seed; nil unless all have a seed. It may stand before words that all
-    /// names end with, as in `3-1_regular`.
-    private func seededNames() -> [SeededWords]? {
-        let names = items[lists[0]]
-        let seeded = names.compactMap { name in name.seed.map { SeededWords(words: name.bare, seed: $0) } }
-        if seeded.count == names.count { return seeded }
-        let suffix = Array(names[0].words.reversed().prefix { !Vocabulary.isNumber($0) }.reversed())
-        let suffixed = names.compactMap { name -> SeededWords? in
-            let stem = name.words.dropLast(suffix.count)
-            guard name.words.suffix(suffix.count).elementsEqual(suffix), stem.count > 1, let seed = stem.last,
-                Vocabulary.isNumber(seed)
-            else { return nil }
-            return SeededWords(words: Array(stem.dropLast()), seed: seed)
-        }
-        return !suffix.isEmpty && suffixed.count == names.count ? suffixed : nil
     }
 }

@@ -140,11 +140,12 @@ extension Matcher {
         }
         let partners = Partners(pairs, items, lists: lists.count)
         let fewestMatchedInList = lists.map { list in list.count { partners.has($0) } }.min() ?? 0
+        let matchesMostOfShortestList = 2 * fewestMatchedInList > lists.map(\.count).min() ?? 0
         // The pairs must stay within their folders and must not contradict prompts. A weak rule must also match most names of the
         // shortest list, and pass its own check.
         guard !found.matchesWithinFolders || !crossesFolders,
             rule == .content || promptsAgree(pairs, mayDiffer: rule == .name || rule == .words),
-            !rule.isWeak || 2 * fewestMatchedInList > lists.map(\.count).min() ?? 0,
+            !rule.isWeak || matchesMostOfShortestList,
             rule != .series || !mainSeriesConflict(plain),
             rule != .number || lists.contains(where: areSingleWords) || areShortened(pairs)
         else { return }
@@ -160,7 +161,9 @@ extension Matcher {
     func hasPrompt(_ name: Int) -> Bool { items[name].name.prompt?.isEmpty == false }
 
     private func areSingleWords(_ list: Range<Int>) -> Bool {
-        Series.cores(of: items[list].map { $0.read(plain: false).words }).allSatisfy { $0.count == 1 }
+        Series.cores(of: items[list].map { $0.read(finalNumberIsSeed: false).words }).allSatisfy {
+            $0.count == 1
+        }
     }
 
     /// Whether one name of each pair is the other without some of its words: `07_left_fox` for `07_test_16fps_left_fox`. Words
@@ -183,7 +186,9 @@ extension Matcher {
     /// Whether the main series of one list also occurs in a list that has another main series. With mostly `clip_N` here, and
     /// mostly `take_N` but some `clip_N` there, `clip_3` must not be paired with `take_3`.
     private func mainSeriesConflict(_ plain: [Bool]) -> Bool {
-        let names = zip(lists, plain).map { list, plain in items[list].map { $0.read(plain: plain).words } }
+        let names = zip(lists, plain).map { list, plain in
+            items[list].map { $0.read(finalNumberIsSeed: plain).words }
+        }
         let main = names.map { Series.main(of: $0) }
         let all = names.map { Set($0.compactMap { Series.reading($0)?.series }) }
         return main.contains { one in
@@ -200,14 +205,15 @@ extension Matcher {
     func columns(_ rule: SampleMatching.Rule, depth: Int) -> (Columns, plain: [Bool], keys: [[Word]]) {
         var numbers: [[Word]: Int32] = [:]
         var keys: [[Word]] = []
-        /// The only list that has a key; -1 for several.
+        let severalLists = -1
+        /// For each key, the only list that has it, or else `severalLists`.
         var owners: [Int] = []
         func column(_ list: Int, plain: Bool) -> [Int32] {
             zip(lists[list], texts(list, rule, plain: plain)).map { name, text in
-                guard !text.isEmpty else { return -1 }
+                guard !text.isEmpty else { return Columns.absent }
                 let key = folders(items[name], rule, depth) + text
                 if let known = numbers[key] {
-                    if owners[Int(known)] != list { owners[Int(known)] = -1 }
+                    if owners[Int(known)] != list { owners[Int(known)] = severalLists }
                     return known
                 }
                 numbers[key] = Int32(keys.count)
@@ -239,11 +245,12 @@ extension Matcher {
         return (columns, plain, keys)
     }
 
+    /// Returns the seed that a rule compares. There is none if the rule ignores seeds, or compares the name's prompt or folder.
     private func seed(_ item: Item, _ rule: SampleMatching.Rule, plain: Bool) -> Int32 {
         guard rule.comparesSeeds || rule == .number, rule != .prompt || item.name.prompt?.isEmpty != false,
             !rule.isWeak || !areNamedByFolders[item.list]
-        else { return -1 }
-        return item.read(plain: plain).seed ?? -1
+        else { return Columns.absent }
+        return item.read(finalNumberIsSeed: plain).seed ?? Columns.absent
     }
 
     private func folders(_ item: Item, _ rule: SampleMatching.Rule, _ depth: Int) -> [Word] {
@@ -259,13 +266,16 @@ extension Matcher {
         case .content: return names.map { $0.content.map { [$0] } ?? [] }
         case .name: return names.map { $0.leaf.map { [$0] } ?? [] }
         case .words: return names.map(\.words)
-        case .wordsAndSeed, .wordsAnySeed: return names.map { $0.read(plain: plain).words }
+        case .wordsAndSeed, .wordsAnySeed: return names.map { $0.read(finalNumberIsSeed: plain).words }
         case .prompt:
-            return names.map { $0.name.prompt?.isEmpty == false ? $0.prompt : $0.read(plain: plain).words }
+            return names.map {
+                $0.name.prompt?.isEmpty == false ? $0.prompt : $0.read(finalNumberIsSeed: plain).words
+            }
         default: break
         }
         let words =
-            areNamedByFolders[list] ? names.map(\.innerFolder) : names.map { $0.read(plain: plain).words }
+            areNamedByFolders[list]
+            ? names.map(\.innerFolder) : names.map { $0.read(finalNumberIsSeed: plain).words }
         guard rule == .series else {
             return rule == .number ? Series.counters(of: words) : Series.cores(of: words)
         }
@@ -284,10 +294,12 @@ extension Matcher {
     private func matchTruncatedPrompts(_ columns: inout Columns, _ keys: [[Word]]) -> [(
         name: Int, texts: [Int]
     )] {
+        // A text with fewer characters does not count as truncated.
         let shortest = 30
         let hasPrompts = items.indices.contains(where: hasPrompt)
         var numbers: [[UInt8]: Int32] = [:]
         var texts: [(letters: [UInt8], isLong: Bool)] = []
+        // Keys that are equal without their spaces become one text. This is the index in `texts` for each key.
         let merged = keys.map { key -> Int32 in
             let words = key.map { vocabulary.text($0) }
             let length = words.reduce(words.count - 1) { $0 + $1.unicodeScalars.count }
@@ -298,7 +310,7 @@ extension Matcher {
             texts.append((letters, (isJoined ? length - words.count + 1 : length) >= shortest))
             return Int32(texts.count - 1)
         }
-        /// The last name of each text, and the last one of another list.
+        /// For each text, the last name that has it, and the last one in another list than that name; -1 if there is none.
         var holders = [(last: Int, other: Int)](repeating: (-1, -1), count: texts.count)
         for name in items.indices where columns.keys[name] >= 0 {
             columns.keys[name] = merged[Int(columns.keys[name])]
@@ -311,6 +323,7 @@ extension Matcher {
         func holder(_ text: Int, outside list: Int) -> Int? {
             [holders[text].last, holders[text].other].first { $0 >= 0 && items[$0].list != list }
         }
+        // In sorted order, the texts that begin with a text directly follow it.
         let sorted = texts.indices.sorted { texts[$0].letters.lexicographicallyPrecedes(texts[$1].letters) }
         let indicesByText = Dictionary(uniqueKeysWithValues: sorted.enumerated().map { ($1, $0) })
         var ambiguousNames: [(name: Int, texts: [Int])] = []

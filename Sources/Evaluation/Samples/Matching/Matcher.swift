@@ -29,9 +29,9 @@ struct Matcher {
 
         var innerFolder: [Word] { folderWords.last ?? [] }
 
-        /// Returns the name's words and seed. A bare number at its end counts as a seed only if `plain` is true.
-        func read(plain: Bool) -> (words: [Word], seed: Int32?) {
-            hasCertainSeed || plain ? (bare, seed) : (words, nil)
+        /// Returns the name's words and seed. `cat_seed3` always has a seed, and `cat_3` only if `finalNumberIsSeed`.
+        func read(finalNumberIsSeed: Bool) -> (words: [Word], seed: Int32?) {
+            hasCertainSeed || finalNumberIsSeed ? (bare, seed) : (words, nil)
         }
     }
 
@@ -55,7 +55,7 @@ struct Matcher {
             lists.append(items.count..<items.count + names.count)
             items += zip(names, paths[list]).map { Self.item($0, path: $1, list, use, &vocabulary) }
         }
-        // If some images are named as inputs, the others are ignored.
+        // List 1 has the pictures that lie among the videos. If some are named as inputs, the others are ignored.
         if use == .beside, items.contains(where: { $0.list == 1 && $0.isInput }) {
             for index in lists[1] where !items[index].isInput {
                 items[index] = Item(list: 1, name: items[index].name)
@@ -142,8 +142,12 @@ struct Series: Hashable {
         guard let (main, count) = counts.first(where: { 2 * $0.value > names.count }), count > 1 else {
             return nil
         }
+        /// The words of a series with the same placeholder for every number.
         func letters(_ series: Series) -> [Vocabulary.Word] {
-            (series.before + [1] + series.after).map { Vocabulary.isNumber($0) ? 1 : $0 }
+            let anyNumber: Vocabulary.Word = 1
+            return (series.before + [anyNumber] + series.after).map {
+                Vocabulary.isNumber($0) ? anyNumber : $0
+            }
         }
         let mainLetters = letters(main)
         return counts.keys.contains { $0 != main && letters($0) == mainLetters } ? nil : main

@@ -87,6 +87,9 @@ public struct SampleMatching: Sendable {
     /// The indices of the matched names in two lists. It is empty if there are more lists.
     package internal(set) var pairs: [(Int, Int)] = []
 
+    var unmatchedInFirstList: [Int] { left[0] }
+    var unmatchedInSecondList: [Int] { left[1] }
+
     /// The indices of the matching names in the second list, for each name in the first.
     package var partners: [[Int]] {
         var partners = [[Int]](repeating: [], count: matches[0].count)

@@ -97,7 +97,7 @@ struct SeedReading {
 
     /// The names that belong together, if that rests on a guess.
     var guessedFamilies: [[Int]] {
-        let keys = zip(seeded, groups).map { $0?.sample ?? $1 }
+        let keys = zip(seeded, groups).map { seeded, group in seeded?.sample ?? group }
         return keys.indices.filter { guess != nil && keys[$0] != nil }.twins { keys[$0] }
     }
 
@@ -133,8 +133,10 @@ extension SeedReading {
         let numbers = Set(videos.compactMap(\.seed))
         // Seeds are the same for all samples, so at least three quarters of all combinations of stem and number must exist.
         let isGrid = 4 * videos.count >= 3 * stems.count * numbers.count
-        guard let example = counted.first, stems.count > 1, numbers.count > 1, isGrid,
-            2 * counted.count > names.count, numbers.count <= max(Self.usualSeeds, stems.count),
+        let areMostNumbered = 2 * counted.count > names.count
+        let areNumbersFew = numbers.count <= max(Self.usualSeeds, stems.count)
+        guard let example = counted.first, stems.count > 1, numbers.count > 1, isGrid, areMostNumbered,
+            areNumbersFew,
             Self.haveFormOfSeeds(videos, stems: stems, numbers: numbers)
         else { return }
 
@@ -182,6 +184,7 @@ extension SeedReading {
     /// How many numbers of a name are tried, from its end.
     private static let triedNumbers = 4
 
+    /// Groups names that differ in one number only, as `cat_v1_hd` and `cat_v2_hd` do. The last number is tried first.
     private mutating func readGroups() {
         let divisions = names.indices.filter { seeded[$0] == nil }.map(divisions)
         for position in 0..<Self.triedNumbers {
@@ -220,7 +223,8 @@ extension SeedReading {
     private func mayBeSeeds(_ families: [[Division]], isLastNumber: Bool) -> Bool {
         let templates = Set(families.map { $0[0].template })
         let videos = families.reduce(0) { $0 + $1.count }
-        guard templates.count >= Self.fewestGroups, 2 * videos > names.count else { return false }
+        let coverMostNames = 2 * videos > names.count
+        guard templates.count >= Self.fewestGroups, coverMostNames else { return false }
 
         // In `boats/boats-0003`, the number counts the samples of a category.
         let areCategories = families.allSatisfy { family in
@@ -250,7 +254,8 @@ extension SeedReading {
         let families = names.indices.filter { label($0) != nil }.twins(by: label)
         // `0/clip_1` and `1/clip_1` are more likely the clips of numbered classes.
         let words = Set(families.map { files[$0[0]].stem.filter(\.isLetter) })
-        guard words.count >= Self.fewestGroups, 2 * families.joined().count > names.count else { return }
+        let coverMostNames = 2 * families.joined().count > names.count
+        guard words.count >= Self.fewestGroups, coverMostNames else { return }
 
         for index in families.joined() {
             let folders = files[index].folders
@@ -278,9 +283,11 @@ extension SeedReading {
         }
         // The clips of classes are often numbered consecutively across folders.
         let numbersRepeat = 2 * Set(videos.map { files[$0].stem }).count <= videos.count
-        guard families.count >= Self.fewestGroups, 2 * prompts > families.count,
-            2 * videos.count > names.count,
-            videos.count <= Self.usualSeeds * families.count, numbersRepeat
+        let areMostFoldersPrompts = 2 * prompts > families.count
+        let coverMostNames = 2 * videos.count > names.count
+        let haveFewVideos = videos.count <= Self.usualSeeds * families.count
+        guard families.count >= Self.fewestGroups, areMostFoldersPrompts, coverMostNames, haveFewVideos,
+            numbersRepeat
         else { return }
 
         for index in videos {

@@ -133,7 +133,11 @@ package struct VideoMatch: Sendable {
         guard let kind = PathKind(at: path) else {
             throw TestSetError.unreadable(file: path, reason: "no such file or folder")
         }
-        let manifest = kind == .folder ? Manifest.file(in: path) : ManifestText.isTable(path) ? path : nil
+        let manifest: String? =
+            switch kind {
+            case .folder: Manifest.file(in: path)
+            default: ManifestText.isTable(path) ? path : nil
+            }
         if kind == .file || rule == .automatic || rule == .manifest, let manifest {
             return try videos(listedIn: manifest, of: model)
         }

@@ -69,8 +69,12 @@ struct Vocabulary {
 
         /// - Parameter letter: ASCII in lower case.
         init(_ letter: UInt8) {
-            self =
-                letter &- UInt8(ascii: "0") < 10 ? .digit : letter &- UInt8(ascii: "a") < 26 ? .letter : .none
+            // The subtraction wraps around, so one comparison tests both ends of a range.
+            if letter &- UInt8(ascii: "0") < 10 {
+                self = .digit
+            } else {
+                self = letter &- UInt8(ascii: "a") < 26 ? .letter : .none
+            }
         }
 
         /// Returns the kind of each byte of a UTF-8 text.

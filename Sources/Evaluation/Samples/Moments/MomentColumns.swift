@@ -168,9 +168,11 @@ extension MomentColumns {
         let numbers = texts.count { MomentCell($0) != nil }
         // A column that is just called `frames` holds frame counts.
         let isNamedLikeEdge = words.part != nil || words.unit == .seconds || words.isPosition
-        if 2 * spans > cells.count, !words.isAboutSize {
+        let areMostSpans = 2 * spans > cells.count
+        let areMostNumbers = 2 * numbers > texts.count
+        if areMostSpans, !words.isAboutSize {
             column.part = .span
-        } else if 2 * numbers <= texts.count || !isNamedLikeEdge {
+        } else if !areMostNumbers || !isNamedLikeEdge {
             return nil
         }
         column.unit = writtenUnit(of: column, rows)
@@ -204,7 +206,8 @@ extension MomentColumns {
         let later = starts.indices.dropFirst().filter { starts[$0] > starts[$0 - 1] }
         let isCounter = later.allSatisfy { starts[$0] == starts[$0 - 1] + 1 }
         let agreeing = later.count { ends[$0] > ends[$0 - 1] }
-        return !isCounter && 5 * agreeing >= 4 * later.count
+        let doFourFifthsAgree = 5 * agreeing >= 4 * later.count
+        return !isCounter && doFourFifthsAgree
             && zip(starts, ends).allSatisfy { 0 <= $0 && $0 < $1 }
     }
 

@@ -33,9 +33,11 @@ enum MomentFit {
 
         // People cut at keyframes or whole seconds, and annotate a little beyond the end.
         let span = stop - start
+        // The tolerance is a tenth of the span, but at least two frames or 1000 milliseconds.
         let tolerance = max(moment.unit == .frames ? 2 : 1000, span / 10)
         let reachesStart = start < length
-        let reachesEnd = stop <= length + (moment.unit == .frames ? 1 : 100)
+        let roundingOfEnd: Double = moment.unit == .frames ? 1 : 100
+        let reachesEnd = stop <= length + roundingOfEnd
         if length > span + tolerance {
             let isContained = reachesStart && (stop <= length + tolerance || length >= 2 * span)
             self = isContained ? .longer : .contradicting

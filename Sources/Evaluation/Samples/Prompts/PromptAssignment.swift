@@ -22,13 +22,24 @@ struct PromptAssignment {
     /// do.
     private var conflict: TestSetError? {
         guard reading.kind <= .likelyIDs else { return reading.conflict }
-        return matching.pairs.lazy.compactMap { reading.conflicts[$0.1] }.first
+        return matching.pairs.lazy.compactMap { _, row in reading.conflicts[row] }.first
     }
 
-    /// A rank that is compared lexicographically: a broad match first, then an exact rule, then the number of matches.
-    private var strength: [Int] {
-        let isExact = matching.rule?.isExact == true
-        return [coversMost ? 1 : 0, isExact ? 1 : 0, count]
+    /// How good a match is. A broad match counts first, then an exact rule, then the number of matches.
+    private struct Strength: Comparable {
+        var coversMost: Bool
+        var isExact: Bool
+        var count: Int
+
+        static func < (one: Self, other: Self) -> Bool {
+            if one.coversMost != other.coversMost { return other.coversMost }
+            if one.isExact != other.isExact { return other.isExact }
+            return one.count < other.count
+        }
+    }
+
+    private var strength: Strength {
+        Strength(coversMost: coversMost, isExact: matching.rule?.isExact == true, count: count)
     }
 
     /// Whether its column holds names, and not values that equal some of them by chance.
@@ -88,9 +99,9 @@ struct PromptAssignment {
         let convincing = found.filter(\.isConvincing)
         let byPosition = found.first { $0.reading.kind == .none && $0.isByPosition }
         let usable = convincing.filter { $0.conflict == nil }
-        // The first element of a strength is 1 if the match covers most videos or rows.
-        if let bestStrength = usable.map(\.strength).max(by: { $0.lexicographicallyPrecedes($1) }),
-            bestStrength[0] == 1 || !convincing.contains(where: \.coversMost)
+        // A narrow match must not win just because a broad one has a conflict.
+        if let bestStrength = usable.map(\.strength).max(),
+            bestStrength.coversMost || !convincing.contains(where: \.coversMost)
         {
             return try choose(among: usable.filter { $0.strength == bestStrength }, byPosition, file: file)
         }
@@ -129,7 +140,7 @@ struct PromptAssignment {
             reading.entries.allSatisfy({ $0.image == nil })
         else { return }
         let sorted = SampleMatching.order(of: names)
-        guard let (video, row) = matching.pairs.first(where: { sorted[$1] != $1 }) else { return }
+        guard let (video, row) = matching.pairs.first(where: { _, row in sorted[row] != row }) else { return }
         throw TestSetError.definition(
             file: file,
             reason:

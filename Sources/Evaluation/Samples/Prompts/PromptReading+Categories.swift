@@ -23,7 +23,8 @@ extension PromptReading {
     private func entries(byCategoriesOf samples: [Sample]) -> [PromptTable.Entry]? {
         let keyed = entries.map { (CategoryFolders.key($0.name ?? ""), $0) }
         // Numbers, and the beginnings of names in a table of files, may be equal by chance.
-        let rows = Dictionary(keyed.filter { $0.0.contains(where: \.isLetter) }) { first, _ in first }
+        let rows = Dictionary(keyed.filter { key, _ in key.contains(where: \.isLetter) }) { first, _ in first
+        }
         let mayBeginNames =
             column.map { ManifestColumns.category.contains(ManifestColumns.normalized($0)) } ?? true
         let ownKeys = Set(samples.flatMap(Self.ownKeys))

@@ -1,29 +1,34 @@
 import Files
 import Records
 
-// Checks that throw a question if a match of prompts with files looks doubtful. They are all skipped if the user gives
-// `--match`.
+// Checks that stop the program if a match of prompts with files looks doubtful. They throw a *question*: an error that proposes
+// options. All are skipped if the user has decided with `--match`, whose value is `choice`.
 //
-// A *question* is an error that proposes options. A typical case is a list with the lines `Animals:` and `a fox runs`. Its first
-// line is probably a heading, and taking it for a prompt would give every later video the wrong one.
+// A typical case is a list with the lines `Animals:` and `a fox runs`. Its first line is probably a heading, and taking it for a
+// prompt would give every later video the wrong one.
+//
+// The prompts come from a *plain list*, which has nothing else, or from a table, whose rows also name a file. Both kinds of rows
+// are the `reading.entries` of a `PromptAssignment`. Its `matching.pairs` are the indices of each matched sample and its row.
 extension PromptSource {
-    /// Throws if a guessed match leaves lines of the list unused.
+    /// Throws if a guessed match leaves rows unused, which suggests that the guess is wrong.
     ///
+    /// - Parameter excluded: samples that were left out on purpose. Their rows may stay unused.
     /// - Parameter isTestSet: false for finished videos, some of which may simply be missing.
     func requireUseOfLines(
         _ assignment: PromptAssignment, by samples: [Sample], besides excluded: [Sample], isTestSet: Bool
     ) throws {
         guard choice == nil, let rule = assignment.matching.rule, rule != .order else { return }
-        let isPlainList = assignment.reading.kind == .none
-        guard isPlainList ? isTestSet || assignment.hasMatchedHeadings : isTestSet && !rule.isExact else {
+        guard assignment.mustUseAllRows(matchedBy: rule, isTestSet: isTestSet),
+            let unused = assignment.unusedEntry
+        else { return }
+        let allSamples = (samples + excluded).uniqued(by: \.id)
+        if !excluded.isEmpty, let withExcluded = try? assign(to: allSamples), withExcluded.unusedEntry == nil
+        {
             return
         }
-        guard let unused = assignment.unusedEntry else { return }
-        let all = (samples + excluded).uniqued(by: \.id)
-        if !excluded.isEmpty, let whole = try? assign(to: all), whole.unusedEntry == nil { return }
 
         let question: InputQuestion
-        if isPlainList {
+        if assignment.isOfPlainList {
             question = InputQuestion(
                 "\(file): some lines occur in the names of the files, but others do not, such as "
                     + "“\(unused.prompt.prefix(60))”",
@@ -50,16 +55,7 @@ extension PromptSource {
 
     /// Throws if some lines of a list look like headings instead of prompts.
     func requireNoHeadings(in lines: [String]) throws {
-        let filled = lines.filter { !$0.isEmpty }
-        let followed = zip(lines, lines.dropFirst()).filter { !$1.isEmpty }
-        let possibleHeadings = zip(filled, filled.dropFirst()).filter {
-            Self.looksLikeHeading($0) && !Self.looksLikeHeading($1)
-        }
-        // One prompt of many may be written in any way.
-        let isPattern = possibleHeadings.count > 1 || possibleHeadings.first?.0 == filled.first
-        guard choice == nil,
-            let (heading, _) = followed.first(where: { $0.0.hasSuffix(":") })
-                ?? (isPattern ? possibleHeadings.first : nil)
+        guard choice == nil, let heading = Self.headingWithColon(in: lines) ?? Self.markedHeading(in: lines)
         else { return }
         throw TestSetError.question(
             InputQuestion(
@@ -70,9 +66,29 @@ extension PromptSource {
                 ], otherwise: Self.remedyForLines))
     }
 
-    /// Whether a line has a few words between marks, or in capitals.
+    /// Returns the first line that ends with a colon and has text directly below it.
+    private static func headingWithColon(in lines: [String]) -> String? {
+        let linesAndNext = zip(lines, lines.dropFirst())
+        return linesAndNext.first { line, next in line.hasSuffix(":") && !next.isEmpty }.map { line, _ in line
+        }
+    }
+
+    /// Returns the first line that looks like a heading, above one that does not. A single such line counts only at the top of
+    /// the list, because elsewhere it may just be an oddly written prompt.
+    private static func markedHeading(in lines: [String]) -> String? {
+        let filled = lines.filter { !$0.isEmpty }
+        let headings = zip(filled, filled.dropFirst()).compactMap { line, next in
+            looksLikeHeading(line) && !looksLikeHeading(next) ? line : nil
+        }
+        return headings.count > 1 || headings.first == filled.first ? headings.first : nil
+    }
+
+    private static let mostWordsOfHeading = 5
+
+    /// Whether a line has a few words between marks or in capitals, such as `== Animals ==` or `ANIMALS`.
     private static func looksLikeHeading(_ line: String) -> Bool {
-        guard line.split(separator: " ").count(where: { $0.contains(where: \.isLetter) }) <= 5,
+        guard
+            line.split(separator: " ").count(where: { $0.contains(where: \.isLetter) }) <= mostWordsOfHeading,
             line.contains(where: \.isLetter)
         else { return false }
         let isBetweenMarks = [line.first, line.last].allSatisfy { end in
@@ -99,35 +115,60 @@ extension PromptSource {
 }
 
 extension PromptAssignment {
+    fileprivate var isOfPlainList: Bool { reading.kind == .none }
+
+    /// The first row with a prompt that no sample has received.
     fileprivate var unusedEntry: PromptTable.Entry? {
-        let used = Set(matching.pairs.map { reading.entries[$0.1].prompt })
-        return reading.entries.first { !$0.prompt.isEmpty && !used.contains($0.prompt) }
+        let usedPrompts = Set(matching.pairs.map { _, row in reading.entries[row].prompt })
+        return reading.entries.first { !$0.prompt.isEmpty && !usedPrompts.contains($0.prompt) }
     }
 
-    /// Whether every line that was found in a name stands above a much longer one that was not.
-    fileprivate var hasMatchedHeadings: Bool {
-        let lengths = reading.entries.map { $0.prompt.split(separator: " ").count }
-        let used = Set(matching.pairs.map(\.1))
-        guard used.count > 1, 4 * used.count >= lengths.count else { return false }
-        return used.allSatisfy { line in
-            line + 1 < lengths.count && !used.contains(line + 1) && lengths[line + 1] >= 2 * lengths[line]
+    /// Whether an unused row is a reason to doubt the match.
+    fileprivate func mustUseAllRows(matchedBy rule: SampleMatching.Rule, isTestSet: Bool) -> Bool {
+        if isOfPlainList {
+            // The lines were found in the names of the files. A test set should have a file for each. Finished videos may be
+            // missing, so their match is doubted only if the lines that were found look like headings.
+            return isTestSet || hasMatchedHeadings
+        }
+        // A table may well list more files than there are. A test set's match is doubted only if the names were merely similar.
+        return isTestSet && !rule.isExact
+    }
+
+    /// Whether the matched lines look like titles above the real prompts, as `fox` above `a fox runs through the snow`. Each of
+    /// them must stand above an unmatched line with at least twice as many words.
+    private var hasMatchedHeadings: Bool {
+        let wordCounts = reading.entries.map { $0.prompt.split(separator: " ").count }
+        let matchedRows = Set(matching.pairs.map { _, row in row })
+        // A few matched lines in a long list could stand above longer ones by chance.
+        let isQuarterMatched = 4 * matchedRows.count >= wordCounts.count
+        guard matchedRows.count > 1, isQuarterMatched else { return false }
+        return matchedRows.allSatisfy { row in
+            let next = row + 1
+            guard next < wordCounts.count, !matchedRows.contains(next) else { return false }
+            return wordCounts[next] >= 2 * wordCounts[row]
         }
     }
 
-    /// Whether the table may belong to another split. Unused rows alone are normal. It is suspect if files are unmatched too,
-    /// or if paired names have different words and share none that is distinctive.
+    /// Whether the table may describe other files, such as another split of the dataset: `train_1` has been paired with the row
+    /// `test_1`, say. Unused rows alone do not show that.
     fileprivate func mayBeOfOtherFiles(than samples: [Sample]) -> Bool {
         func words(_ name: String) -> Set<Substring> {
             Set(FileName(name).leaf.lowercased().split { !$0.isLetter })
         }
-        let ofFiles = matching.pairs.map { words(samples[$0.0].id) }
-        let ofRows = matching.pairs.map { words(reading.entries[$0.1].name ?? "") }
-        let common = ofFiles.reduce(ofFiles.first ?? []) { $0.intersection($1) }
-        let pairs = Array(zip(ofFiles, ofRows))
-        let confirmed = pairs.count { file, row in !file.subtracting(common).isDisjoint(with: row) }
-        if 2 * confirmed > pairs.count { return false }
-        return !matching.left[0].isEmpty
-            || pairs.contains { file, row in !file.isSubset(of: row) && !row.isSubset(of: file) }
+        let wordsOfFiles = matching.pairs.map { sample, _ in words(samples[sample].id) }
+        let wordsOfRows = matching.pairs.map { _, row in words(reading.entries[row].name ?? "") }
+        let wordsOfPairs = Array(zip(wordsOfFiles, wordsOfRows))
+
+        // A pair is confirmed if its names share a word that not all files have, as `out_fox` and `fox_hd` do.
+        let commonWords = wordsOfFiles.reduce(wordsOfFiles.first ?? []) { $0.intersection($1) }
+        let confirmed = wordsOfPairs.count { file, row in !file.subtracting(commonWords).isDisjoint(with: row)
+        }
+        let areMostConfirmed = 2 * confirmed > wordsOfPairs.count
+        if areMostConfirmed { return false }
+
+        // Otherwise, it is enough that a file has no row, or that both names of a pair have a word that the other lacks.
+        return !matching.unmatchedInFirstList.isEmpty
+            || wordsOfPairs.contains { file, row in !file.isSubset(of: row) && !row.isSubset(of: file) }
     }
 }
 

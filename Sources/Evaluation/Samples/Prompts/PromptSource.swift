@@ -115,9 +115,10 @@ struct PromptSource {
         }
         try requireUseOfLines(assignment, by: videos, besides: excluded, isTestSet: isTestSet)
         let reading = assignment.reading
-        let rows = assignment.matching.pairs.map(\.1)
+        let rows = assignment.matching.pairs.map { _, row in row }
         let areRowsShared = Set(rows).count < rows.count
         let origins = assignment.matching.origins(of: videos.map(\.id), by: choice)
+        // If a prompt was found in a video's name and several rows have it, only the prompt is certain, not the row.
         let areFoundByPrompt = reading.kind == .none && assignment.matching.rule != .order
         let sharedPrompts = areFoundByPrompt ? reading.promptsOfSeveralSamples : []
         let isGuess = options.takesWholeRows && assignment.matching.rule?.isExact == false
@@ -131,6 +132,7 @@ struct PromptSource {
                 partners = promptRows
                 origin = .name
             }
+            // A row of another category than the video's folder is not its row.
             partners.removeAll { row in
                 let entry = reading.entries[row]
                 return folders?.isForeign(
@@ -258,7 +260,8 @@ struct PromptSource {
                 return prompt != found.reading.entries[row].prompt
             }
             let exactNamesWinTie = tellsRowsApart || isContradicted || tables.count > 1
-            if named.entries.count < found.count + (exactNamesWinTie ? 0 : 1) { return found }
+            let isTie = found.count == named.entries.count
+            if found.count > named.entries.count || isTie && !exactNamesWinTie { return found }
         }
         return try best(of: [named], for: videos, by: choice)
     }
@@ -313,7 +316,7 @@ struct PromptSource {
         }
         // `--match order` may be meant for the images, so prompts in the videos' names come first.
         if choice == .order, let named = try? best(by: nil), named.matching.rule?.isExact == true,
-            named.matching.left[0].isEmpty
+            named.matching.unmatchedInFirstList.isEmpty
         {
             return named
         }
@@ -327,7 +330,9 @@ struct PromptSource {
     private static func remark(onOrderOf names: [String]) -> String? {
         let sorted = SampleMatching.order(of: names).map { names[$0] }
         let numbers = Set(names.compactMap { Int($0.filter(\.isNumber)) })
-        if numbers.count == names.count, numbers.allSatisfy({ $0 < 2 * names.count }),
+        // Larger numbers are ids rather than a counter, and gaps between them mean nothing.
+        let areCounter = numbers.count == names.count && numbers.allSatisfy { $0 < 2 * names.count }
+        if areCounter,
             let gap = (1..<names.count).first(where: { !numbers.contains($0) })
         {
             return

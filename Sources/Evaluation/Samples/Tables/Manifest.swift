@@ -140,7 +140,11 @@ package struct Manifest: Sendable {
         var roles = try ManifestRoles(table, options: options)
         let key = try roles.statedKey
         if let column = key.map({ table.columns[$0] }) {
-            roles.assign(column.holdsImages ? .image : column.holdsVideos ? .video : .id, to: column)
+            if column.holdsImages {
+                roles.assign(.image, to: column)
+            } else {
+                roles.assign(column.holdsVideos ? .video : .id, to: column)
+            }
         }
         if !roles.hasFiles {
             try roles.findFiles()

@@ -100,7 +100,9 @@ struct ManifestDesign {
             let seeds = rows.grouped { videos[$0].row.seed }
             let mirrorsSeed =
                 seeds.count == levels && seeds.allSatisfy { Set($0.map { column.cells[$0] }).count == 1 }
-            return levels > 1 && samples > 1 && !mirrorsSeed && 4 * combinations >= 3 * samples * levels
+            // At least three quarters of all combinations of sample and value must exist.
+            let isNearlyComplete = 4 * combinations >= 3 * samples * levels
+            return levels > 1 && samples > 1 && !mirrorsSeed && isNearlyComplete
         }
     }
 

@@ -47,8 +47,12 @@ extension ManifestRecord {
         else {
             return [text]
         }
-        let quoted = list.1.matches(of: #/'([^']*)'|"([^"]*)"/#).map { String($0.1 ?? $0.2 ?? "") }
-        return quoted.isEmpty ? list.1.split(separator: ",").map(String.init) : quoted
+        let (_, contents) = list.output
+        let quoted = contents.matches(of: #/'([^']*)'|"([^"]*)"/#).map { match in
+            let (_, inSingleQuotes, inDoubleQuotes) = match.output
+            return String(inSingleQuotes ?? inDoubleQuotes ?? "")
+        }
+        return quoted.isEmpty ? contents.split(separator: ",").map(String.init) : quoted
     }
 
     private static func label(_ cell: some StringProtocol) -> String? {

@@ -55,8 +55,8 @@ package enum YAMLReader {
                     inherited += fields.map { ($0.key, $0.value) }
                 }
             }
-            var names = Set(pairs.map(\.0.scalar?.string))
-            let fields = inherited.filter { names.insert($0.0.scalar?.string).inserted } + pairs
+            var names = Set(pairs.map { key, _ in key.scalar?.string })
+            let fields = inherited.filter { key, _ in names.insert(key.scalar?.string).inserted } + pairs
             return .mapping(Node.Mapping(fields, .implicit, mapping.style, mapping.mark))
         case .alias: return node
         }

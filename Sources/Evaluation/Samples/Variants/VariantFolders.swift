@@ -149,9 +149,9 @@ extension VariantFolders {
             let candidatePaths = all[index].candidatePaths
             let alreadyOwned = candidatePaths.filter { ownerByFile[$0] != nil }
             let tie = alreadyOwned.first { ownerByFile[$0].map { lengths[$0] } == lengths[index] }
-            if let file = tie ?? (alreadyOwned.count == candidatePaths.count ? alreadyOwned.first : nil),
-                let owner = ownerByFile[file]
-            {
+            let isLeftWithoutVideos = alreadyOwned.count == candidatePaths.count
+            let disputed = tie ?? (isLeftWithoutVideos ? alreadyOwned.first : nil)
+            if let file = disputed, let owner = ownerByFile[file] {
                 throw overlap(of: file, all[owner].pattern.text, all[index].pattern.text)
             }
             all[index].removeCandidates(Set(alreadyOwned))
@@ -167,12 +167,15 @@ extension VariantFolders {
             let earlierRoots = all[..<index].map(\.fullRoot)
             let root = all[index].fullRoot
             let candidatePaths = Set(all[index].candidatePaths)
+            // The closure says whether another argument accounts for a file.
             try all[index].read(options: options) { file in
                 if references.contains(file), !candidatePaths.contains(file) { return true }
                 guard arguments.count > 1 else { return false }
-                let below = sequence(first: file) { $0.parentFolder }.prefix { $0.count >= root.count }
+                let fileAndFolders = sequence(first: file) { $0.parentFolder }.prefix {
+                    $0.count >= root.count
+                }
                 return earlierRoots.contains(where: file.hasPrefix)
-                    || below.contains { named.contains($0) && !candidatePaths.contains($0) }
+                    || fileAndFolders.contains { named.contains($0) && !candidatePaths.contains($0) }
             }
         }
         return all
@@ -254,7 +257,7 @@ extension VariantFolders {
     /// Removes variants that are ground truth, which would win the comparison. They are recognised by their names or by
     /// `--reference`.
     private mutating func leaveOutGroundTruth(references given: Set<String>) {
-        let hasOthers = variants.count > 2
+        let hasMoreThanTwo = variants.count > 2
         func isReferenceArgument(_ variant: VariantFolder) -> Bool {
             !given.isEmpty
                 && variant.parts.allSatisfy {
@@ -270,7 +273,7 @@ extension VariantFolders {
             }
             // `score A B --reference B` asks how far one model is from the other.
             return isReferenceArgument(variant)
-                && (hasOthers || name == "target" || Self.realNames.contains(name))
+                && (hasMoreThanTwo || name == "target" || Self.realNames.contains(name))
         }
         let real = variants.filter(isGroundTruth)
         guard real.count < variants.count else { return }
@@ -320,8 +323,9 @@ extension VariantFolders {
             }
             let before = name[..<match.range.lowerBound]
             let after = name[match.range.upperBound...]
-            stem = String(before + (before.isEmpty || after.isEmpty ? "" : match.1) + after)
-            seed = String(match.2)
+            let (_, separator, digits, _) = match.output
+            stem = String(before + (before.isEmpty || after.isEmpty ? "" : separator) + after)
+            seed = String(digits)
         }
     }
 
@@ -361,6 +365,7 @@ extension VariantFolders {
         return parts.map { $0.suffix(enough ?? longest).joined(separator: "-") }
     }
 
+    /// Joins folders such as `full_seed1` and `full_seed2` into one variant. If that fails for any name, none are joined.
     private mutating func joiningSeeds(_ folders: [VariantFolder]) -> [VariantFolder] {
         let seeded = folders.map { SeededFolder($0.name).flatMap { $0.stem.isEmpty ? nil : $0 } }
         let groups = folders.indices.grouped { seeded[$0]?.stem ?? folders[$0].name }
@@ -386,7 +391,7 @@ extension VariantFolders {
     /// Returns the variants of a Hydra multirun, or none unless several folders are its jobs, each with different overrides.
     private mutating func hydraVariants(among paths: [String]) -> [VariantFolder] {
         let files = paths.map(HydraOverrides.file)
-        let folders = zip(paths, files).filter { $1 != nil }.map(\.0)
+        let folders = zip(paths, files).filter { _, file in file != nil }.map { path, _ in path }
         guard folders.count > 1, Set(files.compactMap(\.self)).count == folders.count else { return [] }
         let jobs: [HydraOverrides.Job]
         do {

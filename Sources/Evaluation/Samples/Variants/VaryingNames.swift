@@ -43,53 +43,17 @@ package struct VaryingNames {
             families = paths.indices.grouped { mostVaried[$0] }
         }
 
+        /// Whether a column differs between the videos of some sample.
         func varies(_ column: [String]) -> Bool {
             families.contains { family in family.contains { column[$0] != column[family[0]] } }
         }
+        // Neighbouring pieces that do not vary become one column, except for slashes, the user's fields and time stamps.
         let columns = Self.joining(parts) {
             !varies($0) && !["/", "{", Self.time].contains(String($0[0].prefix(1)))
         }
-        let valueCounts = columns.map { Set($0).count }
-        func combinations(_ positions: [Int]) -> Int {
-            Set(paths.indices.map { video in positions.map { columns[$0][video] } }).count
-        }
-        let varying = columns.indices.filter { varies(columns[$0]) }
-        let largestFamily = families.map(\.count).max() ?? 0
-        var fieldColumns = varying.filter { valueCounts[$0] <= largestFamily }
-        if fieldColumns.isEmpty {
-            fieldColumns = Array(varying.filter { UInt64(columns[$0][0]) != nil }.prefix(1))
-        }
-        let sampleColumns = columns.indices.filter { !varying.contains($0) && valueCounts[$0] > 1 }
-        guard
-            let sample = sampleColumns.first(where: { valueCounts[$0] == families.count })
-                ?? sampleColumns.last
-        else {
-            return nil
-        }
-        let category = sampleColumns.last { $0 < sample && columns[$0 + 1][0] == "/" }
-        // The pattern is useful only if it identifies each family and each video.
-        let key = [category ?? sample, sample]
-        guard !fieldColumns.isEmpty, combinations(key) == families.count,
-            combinations(key + fieldColumns) == Set(paths).count
-        else {
-            return nil
-        }
-
-        // Write the pattern, column by column.
-        for (position, column) in columns.enumerated() {
-            var field = position == sample ? "{sample}" : position == category ? "{category}" : "*"
-            if fieldColumns.contains(position) {
-                let isShared = valueCounts[position] <= largestFamily
-                var name = isShared ? fieldName(for: column) : FieldPattern.seed
-                if (pattern + paths[0]).contains("{\(name)}") { name = "factor\(fields.count + 1)" }
-                if isShared, column.map(SeededName.number) != rows.map(\.namedSeed) { hasUnreadSeeds = true }
-                fields.append(Field(name: name, values: column.uniqued()))
-                field = "{\(name)}"
-            }
-            let endsName = position + 1 == columns.count || columns[position + 1][0] == "/"
-            let isFixed = valueCounts[position] == 1 && column[0] != Self.time
-            pattern +=
-                isFixed ? column[0] : start(of: column) + field + (endsName ? "" : Self.end(of: column))
+        guard let roles = Roles(of: columns, families, paths: paths, varies: varies) else { return nil }
+        for position in columns.indices {
+            appendColumn(at: position, of: columns, roles, rows, firstPath: paths[0])
         }
         let endings = Set(zip(paths, stems).map { $0.dropFirst($1.count) })
         pattern += endings.count == 1 ? endings.joined() : ".*"
@@ -97,6 +61,81 @@ package struct VaryingNames {
 
         let name = rows[0].pathWithFields == nil ? rows[0].model : rows[0].label?.model ?? rows[0].model
         argument = name == Variant.unnamed || pattern.contains("{model}") ? pattern : "\(name)=\(pattern)"
+    }
+
+    /// What each column stands for. Columns are given by their positions.
+    private struct Roles {
+        var sample: Int
+        var category: Int?
+        /// The columns that tell the videos of a sample apart.
+        var fields: [Int]
+        /// The number of different values in each column.
+        var valueCounts: [Int]
+        var largestFamily: Int
+
+        /// Returns nil unless the columns identify each family and each video.
+        init?(of columns: [[String]], _ families: [[Int]], paths: [String], varies: ([String]) -> Bool) {
+            let valueCounts = columns.map { Set($0).count }
+            let largestFamily = families.map(\.count).max() ?? 0
+            let varying = columns.indices.filter { varies(columns[$0]) }
+
+            // A field normally has the same few values for all samples. Failing that, the first number is taken for a seed.
+            var fields = varying.filter { valueCounts[$0] <= largestFamily }
+            if fields.isEmpty { fields = Array(varying.filter { UInt64(columns[$0][0]) != nil }.prefix(1)) }
+
+            let varyingBetweenFamilies = columns.indices.filter {
+                !varying.contains($0) && valueCounts[$0] > 1
+            }
+            let withValuePerFamily = varyingBetweenFamilies.first { valueCounts[$0] == families.count }
+            guard let sample = withValuePerFamily ?? varyingBetweenFamilies.last else { return nil }
+            // The category is a folder in front of the sample.
+            let category = varyingBetweenFamilies.last { $0 < sample && columns[$0 + 1][0] == "/" }
+
+            func combinations(_ positions: [Int]) -> Int {
+                Set(paths.indices.map { video in positions.map { columns[$0][video] } }).count
+            }
+            let familyKey = [category ?? sample, sample]
+            guard !fields.isEmpty, combinations(familyKey) == families.count,
+                combinations(familyKey + fields) == Set(paths).count
+            else { return nil }
+
+            self.sample = sample
+            self.category = category
+            self.fields = fields
+            self.valueCounts = valueCounts
+            self.largestFamily = largestFamily
+        }
+    }
+
+    /// Extends the pattern by one column: its fixed text, a field in braces, or `*`.
+    private mutating func appendColumn(
+        at position: Int, of columns: [[String]], _ roles: Roles, _ rows: [VideoTable.Row], firstPath: String
+    ) {
+        let column = columns[position]
+        var placeholder = "*"
+        if roles.fields.contains(position) {
+            let samplesShareValues = roles.valueCounts[position] <= roles.largestFamily
+            var name = samplesShareValues ? fieldName(for: column) : FieldPattern.seed
+            let isNameTaken = (pattern + firstPath).contains("{\(name)}")
+            if isNameTaken { name = "factor\(fields.count + 1)" }
+            if samplesShareValues, column.map(SeededName.number) != rows.map(\.namedSeed) {
+                hasUnreadSeeds = true
+            }
+            fields.append(Field(name: name, values: column.uniqued()))
+            placeholder = "{\(name)}"
+        } else if position == roles.sample {
+            placeholder = "{sample}"
+        } else if position == roles.category {
+            placeholder = "{category}"
+        }
+
+        let isFixed = roles.valueCounts[position] == 1 && column[0] != Self.time
+        if isFixed {
+            pattern += column[0]
+        } else {
+            let endsName = position + 1 == columns.count || columns[position + 1][0] == "/"
+            pattern += start(of: column) + placeholder + (endsName ? "" : Self.end(of: column))
+        }
     }
 
     /// The parts of the paths, aligned from both ends of each name. What lies between, such as a prompt, is one part.
