@@ -124,74 +124,108 @@ package struct TableCheck {
         _ rows: [Int], _ link: Link, assignments: [Int?], with candidates: [Candidate],
         review: (inout [FirstFrames.Start]) throws -> Void = { _ in }
     ) throws -> Verdict {
+        // With an offset, videos do not start with the input image itself, so the margin is that of unrelated images.
         let margin =
             reader.offset(table.rows[rows[0]].model) != 0 ? FirstFrames.unrelatedImage : FirstFrames.margin
-        var found = try frames.starts(
+        var rowStarts = try frames.starts(
             of: videos(rows), assignments: assignments, among: candidates.map(\.source), margin: margin)
-        try review(&found)
+        try review(&rowStarts)
+        noteIfNamedLikeInputs(rows, link, candidates)
+
+        // If most videos fit several candidates, these are probably the seeds of another model that were taken for samples.
+        // The frames then cannot replace the names, because most rows would stay undecided.
+        let doMostFitSeveral = 2 * rowStarts.count { $0.fits.count > 1 } > rowStarts.count
+        let areSeedsUnread = link == .sample && !hasTestSet && doMostFitSeveral
+        let framesReplaceNames = !areSeedsUnread && assignments.allSatisfy { $0 == nil }
+
+        let findings = recordFaults(
+            of: rows, link, starts: rowStarts, assignments: assignments, candidates,
+            framesReplaceNames: framesReplaceNames)
+
+        // A doubted row gets the candidate that its frame shows. Any other keeps its own, confirmed if the frame agrees.
+        var verdict = Verdict(isRecognised: rowStarts.contains { !$0.fits.isEmpty })
+        for (index, (shown, assigned)) in zip(rows, zip(findings.shownCandidates, assignments)) {
+            let dependsOnGuesses = framesReplaceNames || isGuess(link, of: index)
+            let isDoubted = findings.strays.contains(index) || findings.hasWrongGuess && dependsOnGuesses
+            verdict.owners[index] = isDoubted ? shown : assigned
+            if isDoubted { verdict.doubted.append(index) }
+            guard !isDoubted, shown != nil, shown == assigned else { continue }
+            confirm(link, of: index)
+            if link != .sample { videosMatchingOwnInput.insert(table.rows[index].video) }
+        }
+        return verdict
+    }
+
+    /// Whether a row's link is a guess or is missing.
+    private func isGuess(_ link: Link, of index: Int) -> Bool {
+        [nil, .guessed].contains(table.rows[index].origin(link))
+    }
+
+    private mutating func noteIfNamedLikeInputs(_ rows: [Int], _ link: Link, _ candidates: [Candidate]) {
+        // Otherwise the candidates are another model's videos, not inputs.
+        guard hasTestSet || link != .sample else { return }
         let inputNames = candidates.map {
             hasTestSet ? $0.sample.id.fileName : $0.source.path.fileName.withoutEnding
         }
-        if hasTestSet || link != .sample,
-            rows.map({ table.rows[$0].name.fileName }).sorted() == inputNames.sorted()
-        {
+        if rows.map({ table.rows[$0].name.fileName }).sorted() == inputNames.sorted() {
             namedLikeInputs.insert(table.rows[rows[0]].model)
         }
-        // If most videos fit several candidates, these are probably the seeds of another model that were taken for samples.
-        // The frames then cannot replace the names, because most rows would stay undecided.
-        let areSeedsUnread =
-            link == .sample && !hasTestSet && 2 * found.count { $0.fits.count > 1 } > found.count
-        let noNameMatched = !areSeedsUnread && assignments.allSatisfy { $0 == nil }
-        func isGuess(_ index: Int) -> Bool { [nil, .guessed].contains(table.rows[index].origin(link)) }
+    }
 
-        var verdict = Verdict(isRecognised: found.contains { !$0.fits.isEmpty })
-        var owners: [Int?] = []
+    /// What the first frames of one model's rows show.
+    private struct Findings {
+        /// For each row, the only candidate that its frame fits; nil if there are none or several.
+        var shownCandidates: [Int?] = []
         var hasWrongGuess = false
+        /// The rows that have no match by name, but whose frame shows a sample that lacks a video. They cast no doubt on the
+        /// other names.
         var strays: Set<Int> = []
+    }
+
+    /// Records a fault for each row whose frame contradicts its name, or gives it a candidate where its name gave none.
+    ///
+    /// - Parameter framesReplaceNames: whether no name has matched, so that the frames alone assign the candidates.
+    private mutating func recordFaults(
+        of rows: [Int], _ link: Link, starts rowStarts: [FirstFrames.Start], assignments: [Int?],
+        _ candidates: [Candidate], framesReplaceNames: Bool
+    ) -> Findings {
+        var findings = Findings()
         let videoCounts = Dictionary(grouping: assignments.compactMap(\.self), by: \.self).mapValues(\.count)
         let mostVideos = videoCounts.values.max() ?? 0
-        for (index, (start, assigned)) in zip(rows, zip(found, assignments)) {
+        for (index, (start, assigned)) in zip(rows, zip(rowStarts, assignments)) {
             let row = table.rows[index]
-            // One image may have several prompts.
-            let knowsPrompt = start.fits.count > 1 && ![nil, .guessed].contains(row.origin(.prompt))
-            let fits = start.fits.filter { !knowsPrompt || candidates[$0].sample.prompt == row.sample.prompt }
-            owners.append(fits.count == 1 ? fits[0] : nil)
+            // Several samples may have one image. A prompt that is no guess tells them apart.
+            let usesPrompt = start.fits.count > 1 && !isGuess(.prompt, of: index)
+            let fits = start.fits.filter { !usesPrompt || candidates[$0].sample.prompt == row.sample.prompt }
+            findings.shownCandidates.append(fits.count == 1 ? fits[0] : nil)
             if starts[index] == nil || starts[index]?.fits == [] && !fits.isEmpty { starts[index] = start }
 
+            let isContradicted = start.rivalDistance != nil
             let isReassignable = row.origin(link) != .stated && !row.sample.id.hasPrefix(Self.undecided)
             let isMatchedByFrameAlone = assigned == nil && fits.count == 1 && isReassignable
+            // A gap is a candidate with fewer videos than another has.
             let fillsGap =
                 isMatchedByFrameAlone && (hasTestSet || link == .image)
                 && videoCounts[fits[0], default: 0] < mostVideos
-            guard start.rivalDistance != nil || isMatchedByFrameAlone && noNameMatched || fillsGap else {
-                continue
-            }
-            // A stray has no match by name, but its frame shows a sample that lacks a video. It casts no doubt on the other
-            // names, unless it was given the prompt of a different sample by a guess.
+            guard isContradicted || isMatchedByFrameAlone && framesReplaceNames || fillsGap else { continue }
+
+            // A video that fills a gap is no stray if a guess has given it the prompt of a different sample.
             let isStray =
                 fillsGap
                 && (row.origin(.prompt) != .guessed
                     || [nil, row.sample.prompt].contains(candidates[fits[0]].sample.prompt))
             if isStray {
-                strays.insert(index)
-            } else if isMatchedByFrameAlone || isGuess(index) {
-                hasWrongGuess = true
+                findings.strays.insert(index)
+            } else if isMatchedByFrameAlone || isGuess(link, of: index) {
+                findings.hasWrongGuess = true
             }
             faults.append(
                 Fault(
-                    row: row, link: link, isGuess: isGuess(index) && !isStray,
+                    row: row, link: link, isGuess: isGuess(link, of: index) && !isStray,
                     found: candidates[start.fits[0]].source.path,
                     expected: assigned.map { candidates[$0].source.path }))
         }
-        for (index, (owner, assigned)) in zip(rows, zip(owners, assignments)) {
-            let isDoubted = strays.contains(index) || hasWrongGuess && (noNameMatched || isGuess(index))
-            verdict.owners[index] = isDoubted ? owner : assigned
-            if isDoubted { verdict.doubted.append(index) }
-            guard !isDoubted, owner != nil, owner == assigned else { continue }
-            confirm(link, of: index)
-            if link != .sample { videosMatchingOwnInput.insert(table.rows[index].video) }
-        }
-        return verdict
+        return findings
     }
 
     mutating func confirm(_ link: Link, of index: Int) {
