@@ -296,8 +296,9 @@ extension ReferenceWindow.Size {
     /// Whether the aspect ratios differ by more than rounding a side explains.
     package func hasOtherShape(than other: Self) -> Bool {
         // The cross products are equal for equal aspect ratios. A difference of 2 % is tolerated.
-        let products = [width * other.height, height * other.width].sorted()
-        return 100 * products[1] > 102 * products[0]
+        let smaller = min(width * other.height, height * other.width)
+        let larger = max(width * other.height, height * other.width)
+        return 100 * larger > 102 * smaller
     }
 }
 

@@ -88,7 +88,9 @@ package struct FrameView: Sendable, Equatable {
     /// - Parameter start: the number of the first of these frames in the file.
     /// - Throws: `MediaError.unsupported` if the crop does not fit.
     package func frames(_ frames: [RGBImage], from start: Int, of path: String) throws -> [RGBImage] {
-        try zip(start..., frames).filter { takes($0.0) }.map { try picture(of: $0.1, in: path) }
+        try zip(start..., frames).filter { number, _ in takes(number) }.map { _, frame in
+            try picture(of: frame, in: path)
+        }
     }
 
     /// Returns a frame as metrics see it: cropped, then reduced.

@@ -116,7 +116,8 @@ extension PlanResolver {
         // A frame that was saved from the file differs by rounding.
         let rounding = 1.0
         let distance = picture.meanAbsoluteDifference(to: first)
-        guard distance > 4 * rounding else { return false }
+        let isClearlyNotFirstFrame = distance > 4 * rounding
+        guard isClearlyNotFirstFrame else { return false }
         while let frame = try reader.next() {
             if picture.meanAbsoluteDifference(to: frame) <= rounding { return true }
         }

@@ -14,7 +14,11 @@ package enum PlanPath {
             return resolved(text)
         }
         let withHome = text.hasPrefix("~/") ? "${HOME}" + text.dropFirst() : text
-        return resolved(withHome.replacing(variable) { value(of: $0.1 ?? $0.2 ?? "") ?? String($0.0) })
+        let expanded = withHome.replacing(variable) { match in
+            // The name is in one of two groups, depending on whether it has braces. An unset variable stays as it is written.
+            value(of: match.1 ?? match.2 ?? "") ?? String(match.0)
+        }
+        return resolved(expanded)
     }
 
     /// The first variable in a path that the environment does not have.

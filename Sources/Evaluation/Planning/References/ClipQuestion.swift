@@ -82,6 +82,7 @@ extension ClipQuestion {
     private static func aboutTiming(of moving: [Witness], matchesLength: Bool) -> ClipQuestion? {
         let contradicting = moving.filter(\.contradictsPlan)
         let agreeingCount = moving.count { $0.evidence.timing == $0.current }
+        // They must outnumber the videos that agree with the plan, and be at least a third of all.
         let areEnough = contradicting.count > agreeingCount && 3 * contradicting.count >= moving.count
         guard let first = contradicting.first, areEnough,
             var fit = Fit(of: contradicting, matchesLength: matchesLength)
@@ -98,6 +99,7 @@ extension ClipQuestion {
 
     private static func aboutCopies(in moving: [Witness]) -> ClipQuestion? {
         guard let plan = moving.first?.plan else { return nil }
+        /// The most frequent number of copies, the largest in a tie; nil unless at least half of the videos have copies.
         func commonest(_ counts: [Int]) -> Int? {
             2 * counts.count >= moving.count ? counts.sorted(by: >).commonest : nil
         }
@@ -123,6 +125,7 @@ extension ClipQuestion.Fit {
         let votesForNumber = witnesses.count { $0.fits(stride: timing.stride) }
         let votesForRates = witnesses.count { $0.fits(stride: $0.rateRatio) }
         let isWhole = timing.stride == timing.stride.rounded()
+        // The stride may be a fixed number, or follow from the frame rates. In a tie, a whole number is the simpler explanation.
         let prefersRates = votesForRates == votesForNumber ? !isWhole : votesForRates > votesForNumber
         if prefersRates {
             stride = .byTime

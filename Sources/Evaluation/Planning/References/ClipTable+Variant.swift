@@ -111,8 +111,8 @@ extension ClipTable {
             return clip
         }
 
-        /// Real frames per frame of the reduced video; nil without a reduction. It is rounded, because each variant arrives at it
-        /// from other factors.
+        /// Real frames per frame of the reduced video; nil without a reduction. It is rounded to two decimals, because
+        /// each variant arrives at it from other factors.
         func reducedStride(of sample: String) -> Double? {
             reductions[sample].map { (100 * clipPace(of: sample).step * $0.step).rounded() / 100 }
         }
@@ -265,6 +265,7 @@ extension ClipTable.VariantClips {
     private var videosOfSameLength: Int {
         cuts.sources.values.count { length != nil && $0.header?.frames == length }
     }
+    /// Whether most real videos are exactly as long as the model's.
     private var seemsCutAlready: Bool { 2 * videosOfSameLength > cuts.sources.count }
 
     /// The advice for real videos that seem to be cut already and are too short for the stride. Otherwise it is nil.
@@ -290,7 +291,8 @@ extension ClipTable.VariantClips {
     func otherWindow(than model: Variant) -> ScoreFact? {
         guard let fit, let bestFit, 2 * votes(for: fit) < matches.count else { return nil }
         let remedy: String
-        if 2 * votes(for: bestFit) <= matches.count {
+        let hasBestFitMajority = 2 * votes(for: bestFit) > matches.count
+        if !hasBestFitMajority {
             remedy =
                 "if the model saw another part or frame, state it with --reference-fit, --reference-crop or --reference-offset"
         } else if FrameSelection.Fit(rawValue: bestFit.rawValue) != nil {

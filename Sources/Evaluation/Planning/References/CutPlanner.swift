@@ -10,8 +10,10 @@ import Media
 /// For example, a model that makes 16 frames at stride 3 is compared with frames 0, 3, …, 45 of each real video. The offset is
 /// the real frame to start from, and the window is the area of the picture.
 ///
-/// `plan` reads the format of each real video and derives a rule for each variant. Videos from `--reference` may have been cut
-/// by the user already, so it then checks whether any of them needs cutting at all.
+/// `plan` has three steps:
+/// 1. It reads the format and the length of each real video. A `Demand` says how far the frames have to be counted.
+/// 2. It derives a rule for each variant, which is a model with one choice of settings; see `CutPlanner+Rules.swift`.
+/// 3. Videos from `--reference` may have been cut by the user already, so a `Survey` checks whether any of them needs cutting.
 struct CutPlanner {
     struct Result {
         var cuts: CutRules
@@ -19,14 +21,14 @@ struct CutPlanner {
         var files: [String: String]
     }
 
-    private let configuration: RunConfiguration
+    let configuration: RunConfiguration
     private let sources: RunSources
     private let planner: FramePlanner
     private var reader: VideoHeader.Reader
 
     private var frames: PlannedFrames { planner.frames }
     /// Whether the real videos are given apart from a test set, as users do with clips that they have cut themselves.
-    private var areGivenApart: Bool { sources.testSetVideos.isEmpty }
+    var areGivenApart: Bool { sources.testSetVideos.isEmpty }
 
     init(_ sources: RunSources, _ planner: FramePlanner, _ configuration: RunConfiguration) {
         self.configuration = configuration
@@ -37,7 +39,7 @@ struct CutPlanner {
 
     /// Returns the rules, or nil if all references are read whole or as a public protocol prescribes.
     ///
-    /// - Parameter files: `ReferenceLinks.files`.
+    /// - Parameter files: the path of the real video of each sample, by its id.
     /// - Parameter needsClips: false if no metric reads them. Pictures then need only their sizes.
     mutating func plan(_ files: [String: String], _ variants: PlannedVariants, needsClips: Bool) throws
         -> Result?
@@ -61,6 +63,7 @@ struct CutPlanner {
                 && sources.samples.allSatisfy { $0.reference == nil })
         guard areGivenApart, !sources.scoresRealClips else { return Result(cuts: cuts, files: files) }
 
+        // A moment is a time range within a file.
         let moments = files.filter { MediaPath($0.value).moment != nil }.sorted(by: <)
         if !moments.isEmpty { cuts.moments = GivenReferences.hash(of: moments.map(\.value)) }
         let survey = try survey(cuts)
@@ -71,6 +74,7 @@ struct CutPlanner {
             // If every given video is used as it is, rules would change no score. They would change the plan's hash, though, and
             // stored runs could not be resumed.
             if usesAllGiven, areAllWhole { return nil }
+            // Nothing needs cutting, so the rules only select which of the given videos are used.
             cuts.areCutAlready = true
         }
         return Result(cuts: cuts, files: files)
@@ -84,10 +88,12 @@ struct CutPlanner {
         /// The lowest frame rate of its videos.
         var rate: Double?
 
-        /// The number of real frames beyond which a video's length changes no clip and no advice.
+        /// The number of real frames beyond which a video's length changes no clip and no advice, so that counting can stop
+        /// there. It is `.max` if all frames must be counted.
         func decidingLength(realRate: Double?) -> Int {
             guard let frames else { return .max }
             var stride = rule.stride ?? 1
+            // A rule without a stride follows the frame rates: 24 real frames a second against 8 make the stride 3.
             if rule.stride == nil, let realRate {
                 guard let rate else { return .max }
                 stride = max(stride, realRate / rate)
@@ -96,6 +102,7 @@ struct CutPlanner {
         }
     }
 
+    /// Returns a demand for each variant: from its finished videos if there are any, or else from what its model states.
     private mutating func demands(of variants: PlannedVariants) throws -> [Demand] {
         var finished: [String: [VideoHeader]] = [:]
         for video in planner.videos {
@@ -112,6 +119,8 @@ struct CutPlanner {
         }
     }
 
+    /// Reads the hash, the format and the input frame of a sample's real video.
+    ///
     /// - Parameter demands: nil if the video's length does not matter.
     private mutating func source(of sample: Sample, at path: String, _ demands: [Demand]?) throws
         -> CutRules.Source
@@ -127,6 +136,7 @@ struct CutPlanner {
             header = try reader.headerWithLength(of: path, exactUpTo: startsAtZero ? limit : .max)
         } else if sample.image == nil, sample.video ?? sample.reference == path, let read = sources.readInput
         {
+            // The input image is a frame of this video, so it has the size of the video.
             header = InputImage(of: sample, in: sources.testSet, read: read).pixels.map {
                 VideoHeader(width: $0.width, height: $0.height)
             }
@@ -143,13 +153,19 @@ struct CutPlanner {
     private struct Survey {
         /// The variants and samples whose clip is all of the real video.
         var whole: Set<PlannedFrames.Address> = []
-        var needingCut = 0
-        var shorterThanVideo = 0
+        /// The number of models' videos that have a real video.
         var pairs = 0
+        /// The number of pairs whose real video has to be shortened, thinned out or resized, or may have to be.
+        var needingCut = 0
+        /// The number of pairs whose real video has fewer frames than the model's video, and too few for its clip.
+        var shorterThanVideo = 0
 
         /// Whether clips can be taken from the real videos. If most of them are shorter than the models' videos, they are not
         /// what the models were asked to make, and count as a separate reference set.
-        var hasClips: Bool { whole.count + needingCut > 0 && 2 * shorterThanVideo <= pairs }
+        var hasClips: Bool {
+            let areMostShorter = 2 * shorterThanVideo > pairs
+            return whole.count + needingCut > 0 && !areMostShorter
+        }
     }
 
     private mutating func survey(_ cuts: CutRules) throws -> Survey {
@@ -168,6 +184,7 @@ struct CutPlanner {
                 guard format?.frames ?? 0 > 1 else { continue }
             }
             survey.pairs += 1
+            // `step` is the stride for this pair, and `pairing` says which real frame belongs to each frame of the video.
             let step = cuts.pace(of: address.sample, variantIndex: address.variantIndex, video: format).step
             guard let length = format?.frames,
                 let pairing = cuts.clip(of: address.sample, variantIndex: address.variantIndex, step: step)?
@@ -180,6 +197,7 @@ struct CutPlanner {
             let needed = pairing.neededFrames(forVideoOf: length)
             if available < min(needed, length + pairing.offset) { survey.shorterThanVideo += 1 }
             guard available >= needed else { continue }
+            // The real video is the clip if it starts with it, is read at the usual stride, and has no frame to spare.
             let hasOnlyItsFrames =
                 pairing.offset == 0 && pairing.step == (frames.shared.referenceStride ?? 1)
                 && available < pairing.neededFrames(forVideoOf: length + 1)
@@ -190,87 +208,5 @@ struct CutPlanner {
             }
         }
         return survey
-    }
-}
-
-// Derives each variant's rule from the user's options, or else the model's settings, or else its videos.
-extension CutPlanner {
-    /// Returns the rules by variant id.
-    private func rules(of variants: [PlannedVariant], realLengths: Set<Int>) -> [String: CutRules.Rule] {
-        let ownRules = variants.map { rule(of: $0, realLengths: realLengths) }
-        let stated = ownRules.indices.filter { ownRules[$0].strideOrigin != .videos }
-        func slowest(_ indices: [Int]) -> CutRules.Rule? {
-            indices.map { ownRules[$0] }.min { ($0.stride ?? .infinity) < ($1.stride ?? .infinity) }
-        }
-
-        var rules: [String: CutRules.Rule] = [:]
-        for (planned, var rule) in zip(variants, ownRules) {
-            // A control, such as a still image repeated as a video, has no stride of its own. It takes that of the models with
-            // its format, or else the smallest stride that any variant states.
-            let isControl = planned.variant.isControl == true
-            let modelsOfSameFormat = ownRules.indices.filter {
-                isControl && variants[$0].variant.competes && variants[$0].videoFormat == planned.videoFormat
-            }
-            let statedOfSameFormat = modelsOfSameFormat.filter(stated.contains)
-            let followsVideos = !modelsOfSameFormat.isEmpty && statedOfSameFormat.isEmpty
-            if isControl, rule.strideOrigin == .videos, !followsVideos {
-                let leader =
-                    slowest(statedOfSameFormat) ?? slowest(stated.filter { ownRules[$0].stride != nil })
-                rule.strideOrigin = .assumed
-                rule.stride = leader == nil ? 1 : leader?.stride
-                rule.acceptsCutVideos = leader?.acceptsCutVideos
-            }
-            if let model = slowest(modelsOfSameFormat),
-                configuration.frameSelection(of: planned.variant).offset == nil
-            {
-                rule.offset = model.offset
-            }
-            rules[planned.variant.id] = rule
-        }
-        return rules
-    }
-
-    private func rule(of planned: PlannedVariant, realLengths: Set<Int>) -> CutRules.Rule {
-        let selection = configuration.frameSelection(of: planned.variant)
-        var rule = CutRules.Rule(strideOrigin: .videos, offset: selection.offset ?? 0)
-        rule.modelStride = planned.abilities?.frameStride
-        rule.frames = planned.size?.frames ?? planned.custom?.declaredFrames
-        if let size = planned.size {
-            rule.format = VideoHeader(
-                width: size.width, height: size.height, frames: size.frames,
-                rate: planned.videoFormat?.framesPerSecond)
-            rule.format?.apply(rate: selection.rate, crop: selection.crop)
-        }
-
-        if selection.referenceStride != nil || selection.alignment == .time {
-            rule.stride = selection.referenceStride
-            rule.strideOrigin = .option
-        } else if let stride = rule.modelStride {
-            // A real video with exactly the model's length was probably cut by the user, and must not be thinned out again.
-            let suggestsCutVideos = rule.frames.map(realLengths.contains) ?? areGivenApart
-            let mayBeCut = stride > 1 && suggestsCutVideos
-            let areAllCut = mayBeCut && rule.frames != nil && realLengths.count == 1
-            rule.stride = areAllCut ? 1 : stride
-            rule.strideOrigin = areAllCut ? .alreadyCut : .model
-            if mayBeCut, !areAllCut { rule.acceptsCutVideos = true }
-        } else if selection.alignment == .index {
-            rule.stride = 1
-            rule.strideOrigin = .option
-        }
-
-        if let stated = selection.statedFit {
-            rule.fit = stated
-        } else if configuration.fitting.matchesSize {
-            rule.fit = .crop
-        } else if let fit = planned.imageFit {
-            rule.fit = fit
-            rule.checksWindow =
-                planned.custom != nil || selection.crop != nil || selection.referenceCrop != nil
-        }
-        if planned.variant.generator?.generatesFirstFrame == true {
-            rule.fit = rule.fit ?? .crop
-            rule.checksWindow = false
-        }
-        return rule
     }
 }

@@ -114,6 +114,7 @@ struct PairEvidence: Codable {
         let comparable = frames.indices.compactMap { errors[$0] }.filter { $0.count == timings.count }
         let totals = timings.indices.map { timing in comparable.compactMap { $0[timing] }.reduce(0, +) }
         let least = totals.min() ?? 0
+        // Timings within 1 % of the least error count as tied.
         return timings.indices.filter { totals[$0] <= 1.01 * least }.map { timings[$0] }
     }
 

@@ -24,7 +24,11 @@ struct SettingLevels {
         }
         let given = zip(setting.values, labels).map { Level(value: $0, label: $1) }
         let positions = labels.compactMap(VariantSetting.position(ofCheckpoint:))
-        levels = positions.count < given.count ? given : zip(positions, given).sorted { $0.0 < $1.0 }.map(\.1)
+        // If all labels name checkpoints of a training, the levels are sorted by training step.
+        let inOrderOfTraining = zip(positions, given).map { (position: $0, level: $1) }.sorted {
+            $0.position < $1.position
+        }
+        levels = positions.count < given.count ? given : inOrderOfTraining.map(\.level)
     }
 
     /// Whether the values are paths. A slash is not enough: `1/2`, `w/o` and `org/model` are no paths. A deleted checkpoint is

@@ -237,10 +237,10 @@ struct VariantPlanner {
     /// The variants of one model share their networks with no other model.
     private mutating func collectVariants(of models: [Model]) {
         for model in models {
-            let first = (variants.compactMap(\.model).max() ?? -1) + 1
+            let firstUnusedNumber = variants.compactMap(\.model).max().map { $0 + 1 } ?? 0
             variants += model.planned.variants.map { planned in
                 var planned = planned
-                planned.model = planned.model.map { first + $0 }
+                planned.model = planned.model.map { firstUnusedNumber + $0 }
                 return planned
             }
         }
