@@ -130,7 +130,9 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
             return try Self.generationSeconds(of: count, variantIndex: index, resolved, measured, machine)
         }
         generationSeconds = seconds.compactMap(\.self).reduce(Self.loadingSeconds(resolved, unmade), +)
-        untimed = zip(unmade, seconds).filter { $1 == nil }.map { plan.variants[$0.0.variantIndex].title }
+        untimed = zip(unmade, seconds).filter { _, seconds in seconds == nil }.map { videos, _ in
+            plan.variants[videos.variantIndex].title
+        }
         networks = try scoring.networks(on: machine)
         scoringSeconds = try scoring.seconds(beside: networks, on: machine)
     }

@@ -61,6 +61,7 @@ struct ScoringEstimate {
         // the numbers of missing scores are used instead.
         let videos = Double(resolved.plan.videoCount)
         let ungeneratedFraction = resolved.makesVideos ? 1 - Double(files.count) / videos : 0
+        // An extractor is a network. Its entry in `scored.videos` becomes the number of videos that have to go through it.
         for key in all.uniqued(by: \.extractor) {
             let readers = Self.readers(of: key.extractor, among: metrics)
             let fraction = resolved.fractionOfSamples(scoredBy: readers)
@@ -115,6 +116,7 @@ struct ScoringEstimate {
             let keys = all.filter { $0.extractor == network }
             let readers = Self.readers(of: network, among: metrics)
             let measured = means["extract.\(network)"].flatMap { perVideo($0, of: network, keys, in: plans) }
+            // By how many seconds the videos' content may shorten or lengthen the usual time.
             var fewer = 0.0
             var further = 0.0
             var seconds = try workloads.reduce(0.0) { seconds, workload in
@@ -195,9 +197,12 @@ struct ScoringEstimate {
             let vectorsPerReference = metric.takesImages ? real?.frames ?? frames : 1
             let rank = min(videos * Double(vectorsPerVideo), width)
             let referenceRank = min(referenceVideos * Double(vectorsPerReference), width)
+            // A multiplication and an addition for each term of the matrix product, and roughly 10 n³ for the eigenvalues.
             let product = 2 * rank * referenceRank * width
             let eigenproblem = 10 * pow(min(rank, referenceRank), 3)
-            return total + 100 * variantCount * (product + eigenproblem)
+            // Fifty distances, each counted twice for its 64-bit floats.
+            let repetitions = 100.0
+            return total + repetitions * variantCount * (product + eigenproblem)
         }
     }
 }

@@ -113,7 +113,13 @@ struct Workload {
         let bytesPerPixel =
             median.flatMap { PathKind(at: $0.file.path) == .file ? Double($0.size) / area : nil } ?? 0.1
         // Decoding is slower at higher bit rates. A file with three bytes a pixel is not compressed, and so is fast.
-        let perPixel = 8e-9 + (bytesPerPixel < 3 ? min(2.5e-7 * bytesPerPixel, 1e-7) : 0)
+        let isCompressed = bytesPerPixel < 3
+        let leastSecondsPerPixel = 8e-9
+        let secondsPerByte = 2.5e-7
+        let mostFurtherSecondsPerPixel = 1e-7
+        let furtherSeconds =
+            isCompressed ? min(secondsPerByte * bytesPerPixel, mostFurtherSecondsPerPixel) : 0
+        let perPixel = leastSecondsPerPixel + furtherSeconds
         let pixels = decoded * area
         let lanes = min(self.lanes, max(1, Int(decoded.rounded(.up))))
         // Even a single file keeps about two threads busy. More do not help, because its frames depend on each other.

@@ -78,6 +78,7 @@ package struct GenerationRounds {
     package mutating func finish(_ round: [[RunVideo]], seconds: Double) {
         let secondsPerVariant = seconds / Double(round.count)
         let secondsPerVideo = seconds / Double(round.joined().count)
+        // A gain of up to 10 % does not count.
         let hasSavedTime = previousSecondsPerVideo.map { secondsPerVideo < 0.9 * $0 } ?? true
         previousSecondsPerVideo = secondsPerVideo
         let isLongEnough = secondsPerVariant >= Self.shortSeconds

@@ -29,7 +29,7 @@ struct KernelLooks {
     /// Returns the looks up to the one at which the variant has stopped.
     func all(of variantIndex: Int, _ metric: UnpairedKernelMetric) throws -> [SequentialKernelTest.Look] {
         let taken = Set(sets.videos.filter { $0.variantIndex == variantIndex }.map(\.sample))
-        let reachedCount = (rule.order.lastIndex(where: taken.contains) ?? -1) + 1
+        let reachedCount = rule.order.lastIndex(where: taken.contains).map { $0 + 1 } ?? 0
         return try rule.kernelSampleCounts.filter { $0 <= reachedCount }.compactMap {
             try look(of: variantIndex, metric, after: $0)
         }

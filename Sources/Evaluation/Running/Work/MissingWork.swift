@@ -11,6 +11,8 @@ import Workers
 ///
 /// A neighbour is another results folder in `runs/`. For each one, the caller asks for its `offers`, copies them, and then
 /// calls `settle`, so that the next neighbour is asked only for the rest.
+///
+/// Videos are recognised by their `GenerationKey`: the generator with its settings, the inputs, the seed and the encoding.
 package struct MissingWork {
     /// A video whose file or scores are missing.
     private struct Need {
@@ -25,13 +27,17 @@ package struct MissingWork {
     /// A neighbour's video that is missing here, or that has scores which are missing here.
     package struct Offer {
         package var key: GenerationKey
-        fileprivate var video: EarlierWork.Video
+        /// The video as this plan wants it.
+        fileprivate var wanted: RunVideo
+        /// The video as the neighbour's database has it.
+        fileprivate var row: Store.GeneratedFile
         fileprivate var scores: Set<String>
         package var isNewVideo: Bool
     }
 
     private let work: EarlierWork
     private var needs: [GenerationKey: Need] = [:]
+    /// Hashes of the generators that the missing videos and scores belong to.
     private var generators: [String] = []
     /// Hashes of the input images that the missing videos and scores belong to.
     package private(set) var images: Set<String?> = []
@@ -51,6 +57,7 @@ package struct MissingWork {
         where plan.variants[videos[0].variantIndex].kind == .generated {
             let generator = try plan.variants[videos[0].variantIndex].generatorHash(
                 arithmetic: plan.arithmetic)
+            // The database may record a video whose file has been deleted. Its scores still count, but its file is missing.
             let recorded = try store?.videos(generatedBy: generator) ?? [:]
             let intact = try store.map {
                 try StoredVideos($0, resolved, variantIndex: videos[0].variantIndex)
@@ -117,10 +124,11 @@ package struct MissingWork {
                 (try? FileHash.of(neighbour.absolute(video.file.path))) == video.file.sha256
             else { return nil }
             return Offer(
-                key: key, video: .init(video: need.video, row: video), scores: scores,
+                key: key, wanted: need.video, row: video, scores: scores,
                 isNewVideo: need.lacksFile)
         }
-        return offers.sorted { $0.video.row.video < $1.video.row.video }
+        // In the order of their ids in the neighbour.
+        return offers.sorted { $0.row.video < $1.row.video }
     }
 
     /// Returns the ids of the custom models and metrics whose results in the neighbour were made with other files than they
@@ -131,7 +139,9 @@ package struct MissingWork {
     private func programsWithOtherFiles(in neighbour: Store) throws -> Set<String> {
         guard !resolved.programs.isEmpty else { return [] }
         let records = try neighbour.programs()
-        return Set(resolved.programs.filter { !$0.code.adopt(records) }.map(\.user))
+        // `adopt` returns whether the neighbour's files agree. If they do, it also adds them to the program's own list.
+        let mismatched = resolved.programs.filter { !$0.code.adopt(records) }
+        return Set(mismatched.map(\.user))
     }
 
     /// Copies the videos with their times, scores and features. Files are never linked, so that each folder stands alone.
@@ -142,9 +152,10 @@ package struct MissingWork {
 
         // The files are copied first, because a database must not name videos that are not there.
         let source = VideoDirectory(inResults: neighbour.path.parentFolder)
+        // The copied rows still have the neighbour's paths. These moves point them at the copies.
         var moves: [Store.RenamedFile] = []
         for offer in offers {
-            let file = offer.video.row.file
+            let file = offer.row.file
             let renamed = try source.placeFiles(source.files(of: [file.path]), in: videos, linking: false)
             let name = renamed.first { $0.path == file.path }?.newPath ?? file.path
             let recorded = store.recorded("\(videos.path.parentFolder)/\(name)")
@@ -158,17 +169,19 @@ package struct MissingWork {
         let kernels = Compute.current.kernels
         let scores = offers.reduce(into: Set<String>()) { $0.formUnion($1.scores) }
         try store.copy(
-            .neighboursVideos(offers.map(\.video.row), scores: scores, kernels: kernels), from: neighbour.path
+            .neighboursVideos(offers.map(\.row), scores: scores, kernels: kernels), from: neighbour.path
         )
         try store.record(moves)
+        let copied = offers.map { EarlierWork.Video(video: $0.wanted, row: $0.row) }
         try store.copy(
-            .features(of: work.contents(of: offers.map(\.video)), kernels: kernels), from: neighbour.path)
+            .features(of: work.contents(of: copied), kernels: kernels), from: neighbour.path)
     }
 
+    /// Marks the offered videos and scores as no longer missing.
     package mutating func settle(_ offers: [Offer]) {
         for offer in offers {
             guard var need = needs[offer.key] else { continue }
-            need.stored = offer.video.row.file
+            need.stored = offer.row.file
             need.lacksFile = false
             need.missingScores.subtract(offer.scores)
             needs[offer.key] = need.missingScores.isEmpty ? nil : need
@@ -180,13 +193,15 @@ extension PlannedVideos.Shared {
     /// Adds the offered videos, so that an estimate counts no generation time for them.
     package mutating func add(_ offers: [MissingWork.Offer]) {
         let known = Set(videos.map(VideoAddress.init))
-        for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.video.video)) {
-            let video = offer.video.video
-            let number = Int64(-1 - videos.count)
+        for offer in offers where offer.isNewVideo && !known.contains(VideoAddress(offer.wanted)) {
+            let video = offer.wanted
+            // The video has no id in this database yet. It gets -1, -2 and so on, which no stored video has.
+            let placeholderID = Int64(-1 - videos.count)
             videos.append(
                 RunVideo(
-                    expected: video.sample, variantIndex: video.variantIndex, seed: video.seed, id: number))
-            scores[number] = offer.scores
+                    expected: video.sample, variantIndex: video.variantIndex, seed: video.seed,
+                    id: placeholderID))
+            scores[placeholderID] = offer.scores
         }
     }
 }

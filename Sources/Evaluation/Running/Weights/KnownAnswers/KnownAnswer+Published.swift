@@ -154,7 +154,9 @@ extension KnownAnswer {
                 width: 224, height: 224, pixels: Array(repeating: value, count: 224 * 224 * 3))
             return try bench.feature(.i3dTATS, of: Array(repeating: frame, count: 16)).doubles
         }
-        return [zip(logits[0], logits[1]).reduce(0) { $0 + ($1.0 - $1.1) * ($1.0 - $1.1) }]
+        // With one clip in each set, FVD is the squared distance between their features.
+        let squares = zip(logits[0], logits[1]).map { black, white in (black - white) * (black - white) }
+        return [squares.reduce(0, +)]
     }
 
     /// The published CMMD of the two images, 7.696, depends on their cosine alone.
