@@ -20,8 +20,8 @@ extension PlanFileReader {
         var checkpoints: [TrainingCheckpoint]
         /// ConsistI2V with the name and the options of the entry.
         var generator: NamedGenerator
-        /// The position of the entry among the plan's generators.
-        var position: Int
+        /// The index in the plan's list of generators at which this one belongs.
+        var insertionIndex: Int
     }
 
     /// Adds a generator for each training. Entries of one training share it if they have the same name and options.
@@ -32,6 +32,7 @@ extension PlanFileReader {
             return [member.checkpoint.series, choice.name ?? ""] + choice.settings.map(\.words)
         }
         let allSeries = members.map(\.checkpoint.series).uniqued()
+        // The last is inserted first, so that the indices of the earlier ones stay valid.
         for training in trainings.reversed() {
             let checkpoints = training.map(\.checkpoint).uniqued()
             var generator = training[0].entry.generator
@@ -48,7 +49,7 @@ extension PlanFileReader {
             generator.choice.skippedCheckpoints = checkpoints.filter { !complete.contains($0) }.map {
                 "\($0.name) of \(title)"
             }
-            generators.insert(generator, at: min(training[0].entry.position, generators.count))
+            generators.insert(generator, at: min(training[0].entry.insertionIndex, generators.count))
         }
     }
 
@@ -56,7 +57,9 @@ extension PlanFileReader {
     /// variant keeps its name when more arrive.
     private static func weightsSetting(of checkpoints: [TrainingCheckpoint]) -> GivenSetting {
         let values = checkpoints.map { GivenSetting.Value(.text($0.path)) }
-        guard checkpoints[0].position != nil || values.count > 1 else {
+        // `position` is the training step that the name of a checkpoint states, if any.
+        let hasTrainingStep = checkpoints[0].position != nil
+        guard hasTrainingStep || values.count > 1 else {
             return GivenSetting(VariantSetting.weights, values[0], origin: .model)
         }
         return GivenSetting(VariantSetting.weights, levels: values, origin: .model)

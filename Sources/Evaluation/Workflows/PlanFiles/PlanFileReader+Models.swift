@@ -93,7 +93,7 @@ extension PlanFileReader {
                     CheckpointEntry(
                         checkpoints: checkpoints,
                         generator: generator(ConsistI2VGenerator.id, at: id.line, ownFields),
-                        position: generators.count))
+                        insertionIndex: generators.count))
             } else if let program = program(id.value) {
                 generators.append(generator(program, at: id.line, ownFields))
             } else if let known = GeneratorRegistry.ids.spelt(like: id.value) {

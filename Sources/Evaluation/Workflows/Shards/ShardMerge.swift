@@ -192,30 +192,32 @@ public struct ShardMerge {
                 advice: "Create shards with `i2vbench sweep PLAN --shard i/n`.")
         }
         // The newest first: a plan that has changed since leaves its earlier runs in the store.
-        let storedRuns = try store.runsByRequest().map(store.run).map { ($0, try $0.decodedPlan()) }
-        let hashes = try storedRuns.map { try $0.1.hash }
+        let storedRuns = try store.runsByRequest().map(store.run).map {
+            (record: $0, plan: try $0.decodedPlan())
+        }
+        let hashes = try storedRuns.map { try $0.plan.hash }
         let runs = try plans.map { plan in
             // Prefer a run of the same plan. Otherwise take one of the same test set, so that an error can name the difference.
             let hash = try plan.hash
             let matching = hashes.indices.filter { hashes[$0] == hash }
             let indexByHash =
-                matching.first { storedRuns[$0].1.invocation.reportFolder == plan.invocation.reportFolder }
+                matching.first { storedRuns[$0].plan.invocation.reportFolder == plan.invocation.reportFolder }
                 ?? matching.first
             let indexByName = storedRuns.firstIndex {
-                $0.1.invocation.reportFolder == plan.invocation.reportFolder
+                $0.plan.invocation.reportFolder == plan.invocation.reportFolder
             }
             guard
                 let index = indexByHash ?? indexByName
-                    ?? storedRuns.firstIndex(where: { $0.1.testSet.id == plan.testSet.id })
+                    ?? storedRuns.firstIndex(where: { $0.plan.testSet.id == plan.testSet.id })
             else {
                 throw RunnerError.unlike(
                     planFile, folder.path, what: "the test sets",
                     first: plans.map(\.testSet.id).joined(separator: ", "),
-                    second: storedRuns.reversed().map(\.1.testSet.id).uniqued().joined(separator: ", "))
+                    second: storedRuns.reversed().map(\.plan.testSet.id).uniqued().joined(separator: ", "))
             }
             let (record, found) = storedRuns[index]
             if found.testSet.hash != plan.testSet.hash,
-                let today = zip(plans, inputs).first(where: { $0.0 == plan })?.1
+                let (_, today) = zip(plans, inputs).first(where: { candidate, _ in candidate == plan })
             {
                 try requireSameFiles(today, as: RunInputs(run: record.id, in: store), of: folder)
             }

@@ -61,7 +61,8 @@ struct ClipWriter {
         let rate = reader.properties.frameRate?.value ?? 8
         var frames: [RGBImage] = []
         var size = (width: 0, height: 0)
-        while Double(frames.count) < 4 * rate, let frame = try reader.next() {
+        let longestSeconds = 4.0
+        while Double(frames.count) < longestSeconds * rate, let frame = try reader.next() {
             if frames.isEmpty { size = Self.size(width: frame.width, height: frame.height) }
             frames.append(Self.fitted(frame, size))
         }

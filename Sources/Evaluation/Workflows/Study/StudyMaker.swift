@@ -27,6 +27,8 @@ package struct StudyMaker {
     /// The folder of real clips for attention checks. If it is nil, the runs' real clips are used, or else videos of the study.
     package var real: String?
 
+    /// Bounds of the number of different attention checks. Between them, there are as many as raters.
+    private static let fewestChecks = 3
     private static let mostChecks = 12
 
     package init(words: StudyWords) { self.words = words }
@@ -66,7 +68,8 @@ package struct StudyMaker {
             }
         }
         let goodPaths = try goodClips(joined, drawn)
-        let checkCount = checks == 0 ? 0 : max(3, min(Self.mostChecks, raters))
+        let checkCount = checks == 0 ? 0 : max(Self.fewestChecks, min(Self.mostChecks, raters))
+        // A check shows as many clips as an ordinary page, but at least two.
         let corruptedCopies = form == .pairs ? 1 : max(1, chosen.count - 1)
         let checked = try goodPaths.prefix(checkCount).enumerated().map { number, path in
             try clips.writeCheck(path, others: corruptedCopies, number: number)
@@ -88,9 +91,11 @@ package struct StudyMaker {
     /// Returns 128 random bits as text that can be part of a URL.
     package static func secret() -> String {
         var random = SystemRandomNumberGenerator()
+        // Each half is written in base 36, in which 64 bits need at most 13 digits.
+        let digitsPerHalf = 13
         return [random.next(), random.next()].map { (word: UInt64) in
             let digits = String(word, radix: 36)
-            return String(repeating: "0", count: 13 - digits.count) + digits
+            return String(repeating: "0", count: digitsPerHalf - digits.count) + digits
         }.joined()
     }
 
@@ -111,7 +116,9 @@ package struct StudyMaker {
         return ids
     }
 
-    /// Samples that all models have a video of, as many from each category as possible, with a seed drawn for each.
+    /// Draws samples that all models have a video of, spread evenly over the categories.
+    ///
+    /// - Returns: for each sample, one video of each model, in the order of `variantIDs`.
     private func drawnSamples(_ joined: JoinedReport, _ variantIDs: [String]) throws -> [[JoinedReport.Video]]
     {
         var random = SplitMix64(seed: seed)
@@ -123,6 +130,7 @@ package struct StudyMaker {
             let seeds = variantIDs.map { variantID in
                 Set(ownVideos.lazy.filter { $0.video.variantID == variantID }.map(\.video.seed))
             }
+            // The models' videos should have the same seed. If no seed is common to all models, any video may be shown.
             let shared = seeds.dropFirst().reduce(seeds[0]) { $0.intersection($1) }
             let choices = variantIDs.map { variantID in
                 ownVideos.filter {
@@ -131,14 +139,15 @@ package struct StudyMaker {
             }
             let fewest = choices.map(\.count).min() ?? 0
             guard fewest > 0 else { continue }
-            let seed = random.index(below: fewest)
-            byCategory[ownVideos[0].video.category, default: []].append(choices.map { $0[seed] })
+            let drawnIndex = random.index(below: fewest)
+            byCategory[ownVideos[0].video.category, default: []].append(choices.map { $0[drawnIndex] })
         }
         guard !byCategory.isEmpty else {
             throw RunnerError.option(
                 "--systems", expected: "samples that all models have a video of", found: "none",
                 advice: "`i2vbench runs` shows how many videos each run finished.")
         }
+        // The samples of each category, in random order.
         let queues = byCategory.sorted { $0.key < $1.key }.map { samples in
             random.permutation(samples.value.count).reversed().map { samples.value[$0] }
         }
@@ -164,7 +173,7 @@ package struct StudyMaker {
         }
         let isReal = Set(joined.content.variants.filter { $0.isReal == true }.map(\.id))
         let clips = joined.videos.filter { isReal.contains($0.video.variantID) }.map(\.path)
-        return clips.isEmpty ? drawn.map { $0[0].path } : clips
+        return clips.isEmpty ? drawn.map { videosOfSample in videosOfSample[0].path } : clips
     }
 }
 

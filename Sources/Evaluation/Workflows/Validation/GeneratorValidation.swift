@@ -156,8 +156,9 @@ struct FlowDirection {
     }
 
     init(_ frames: [RGBImage], clip: DemoClip, flows: inout PairFlows) throws {
-        let steps = try zip(frames, frames.dropFirst()).enumerated().compactMap {
-            Self.step(seen: try flows.flow(from: $1.0, to: $1.1), truth: clip.flow(from: $0))
+        let steps = try zip(frames, frames.dropFirst()).enumerated().compactMap { index, neighbours in
+            let (frame, next) = neighbours
+            return Self.step(seen: try flows.flow(from: frame, to: next), truth: clip.flow(from: index))
         }
         along = Summary(steps.map(\.along))
         across = Summary(steps.map(\.across))
