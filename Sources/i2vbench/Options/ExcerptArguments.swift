@@ -2,7 +2,8 @@ import ArgumentParser
 import I2VBenchKit
 import Reports
 
-/// The options of `report` that choose one table or figure, and what it shows.
+/// The options of `report` that choose one table or figure, and what it shows. Such a single table or figure, to be pasted into
+/// a paper, is an *excerpt*.
 struct ExcerptArguments: ParsableArguments {
     enum Style: String, ExpressibleByArgument { case full, plain }
 
@@ -107,6 +108,7 @@ struct ExcerptArguments: ParsableArguments {
     @Flag(help: "Keep a row for each variant in a Markdown table that is wider than a page on GitHub.")
     var wide = false
 
+    /// Whether one table or figure is asked for, instead of the whole report.
     var isSingle: Bool { table != nil || figure != nil }
 
     /// Rejects options that do not go together.
@@ -121,6 +123,7 @@ struct ExcerptArguments: ParsableArguments {
             figure == nil || !isPaper && !wide && style == .full,
             "--paper, --style and --wide apply to tables, not to --figure.")
 
+        // Whether each option is given. Those in `selecting` also apply to the tables of `--paper`; the others need an excerpt.
         let selecting: KeyValuePairs = [
             "--variant": !variants.isEmpty, "--metrics": metrics != nil, "--suite": !suites.isEmpty,
             "--rename": !rename.isEmpty,
@@ -133,7 +136,6 @@ struct ExcerptArguments: ParsableArguments {
             "--latex": !latex.isEmpty, "--cite": !cite.isEmpty, "--latex-caption": latexCaption != nil,
             "--quote": !quote.isEmpty, "--seed-std": seedStd, "--seconds": seconds,
         ]
-        // The options that select and rename also apply to the tables of `--paper`.
         let needingSingle = Array(others) + (isPaper ? [] : Array(selecting))
         guard !isSingle, let unused = needingSingle.first(where: \.value) else { return }
         throw ValidationError(
@@ -146,6 +148,7 @@ struct ExcerptArguments: ParsableArguments {
     func request(formats: [String], bold: Report.Bold) throws -> ExcerptRequest {
         var request = ExcerptRequest(figure == nil ? .table : .figure, figure ?? table ?? "main", name: name)
         request.options.caption = caption
+        // Without `--wide`, a Markdown table that is too wide is transposed.
         request.options.turnsTables = !wide
         request.options.width = try width.map { text in
             guard let width = PageWidth.named(text) else {
@@ -157,13 +160,17 @@ struct ExcerptArguments: ParsableArguments {
         request.style = style == .plain ? .plain(hasIntervals: intervals, hasMarks: marks) : .full
         request.bold = bold
         request.variants = variants
-        request.metrics =
-            metrics.map { ScoreOptions.list($0).isEmpty ? [$0] : ScoreOptions.list($0) } ?? []
+        if let metrics {
+            // An empty list would select all metrics. So a text without a name, such as ",", is passed on to be refused.
+            let names = ScoreOptions.list(metrics)
+            request.metrics = names.isEmpty ? [metrics] : names
+        }
         request.testSets = suites
         request.samples = samples
         request.frames = frames.map(ScoreOptions.list) ?? []
         request.renamings = rename.map(ExcerptRequest.Renaming.text)
         request.hidden = hide.flatMap(ScoreOptions.list)
+        // The text is split at its commas later, when the names of the categories are known.
         request.categories = categories.map { [$0] } ?? []
         request.latexNames = latex.map(ExcerptRequest.Renaming.text)
         request.citations = cite.map(ExcerptRequest.Renaming.text)

@@ -236,7 +236,8 @@ struct DryRunText {
             return "unknown: the device cannot be used on this machine (`i2vbench doctor` says why)"
         }
         let parts = [(generating, "to generate"), (scoring, "to score")]
-            .filter { $0.0 > 0 }.map { "\(ProgressReporter.duration($0)) \($1)" }
+            .filter { seconds, _ in seconds > 0 }
+            .map { seconds, purpose in "\(ProgressReporter.duration(seconds)) \(purpose)" }
         let names = estimate.untimed.joined(separator: ", ")
         if !names.isEmpty, parts.isEmpty { return "unknown until \(names) has generated a video" }
         let untimedSuffix = names.isEmpty ? "" : ", plus an unknown time to generate with \(names)"

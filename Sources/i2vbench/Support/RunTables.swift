@@ -80,7 +80,9 @@ struct RunTables {
             let seed = hasSeeds ? [video.seed.map(String.init) ?? ""] : []
             table.rows.append([video.sample] + (hasSeveralModels ? [variant.title] : []) + seed + values)
         }
-        return table.text(repeatingLeading: 1 + (hasSeveralModels ? 1 : 0) + (hasSeeds ? 1 : 0))
+        // The columns that identify a video: its sample, model and seed.
+        let labelColumns = 1 + (hasSeveralModels ? 1 : 0) + (hasSeeds ? 1 : 0)
+        return table.text(repeatingLeading: labelColumns)
     }
 
     /// Says that a run is outdated, interrupted or still running, which is no failure of its videos.

@@ -106,7 +106,7 @@ package struct RunStatus: Sendable {
             let file = URL(fileURLWithPath: path(video))
             let date = try? file.resourceValues(forKeys: [.contentModificationDateKey])
                 .contentModificationDate
-            return (video, date ?? .distantPast)
-        }.sorted { $0.1 > $1.1 }.map(\.0)
+            return (video: video, date: date ?? Date.distantPast)
+        }.sorted { $0.date > $1.date }.map(\.video)
     }
 }

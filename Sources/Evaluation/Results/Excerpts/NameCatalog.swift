@@ -168,7 +168,8 @@ package struct NameCatalog {
             }
         }
 
-        let shownTitles = zip(variants, titles).filter { choice.selection.shows($0.0.id) }.map(\.1)
+        let shownTitles = zip(variants, titles).filter { variant, _ in choice.selection.shows(variant.id) }
+            .map { _, title in title }
         if let repeated = shownTitles.grouped(by: \.self).first(where: { $0.count > 1 }),
             names.variants.values.contains(repeated[0])
         {

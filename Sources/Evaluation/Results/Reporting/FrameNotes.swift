@@ -149,6 +149,7 @@ extension FrameNotes {
     }
 
     private var unseenFrames: [ScoreFact] {
+        // Only videos of at least three times the length of a clip are worth a note.
         let long = videos.filter { $0.file.frames >= 3 * Self.clipFrames }
         let lengths = long.map(\.file.frames)
         guard !clipMetrics.isEmpty, let shortest = lengths.min(), let longest = lengths.max() else {

@@ -75,8 +75,10 @@ extension [ReportContent] {
             if let seeds {
                 return "computed on \(seeds) of each sample for all models, because the value depends on N"
             }
-            let reduced = zip(values, columns).first { $0.videos < $1.videos.count }
-            return reduced.map { "computed on the \($0.0.videos) videos that all ranked models have" }
+            let reduced = zip(values, columns).first { value, column in value.videos < column.videos.count }
+            return reduced.map { value, _ in
+                "computed on the \(value.videos) videos that all ranked models have"
+            }
         } catch let obstacle as SetRecomputation.Obstacle {
             guard let seeds else { return "tested by a weaker method, because \(obstacle.text)" }
             return "not compared at equal N, because \(obstacle.text); evaluate all models with \(seeds)"

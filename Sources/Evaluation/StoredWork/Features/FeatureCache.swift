@@ -86,7 +86,9 @@ package struct FeatureCache: Sendable {
         }
         let present = try store.present(addresses.joined().flatMap { $0 })
         return addresses.map { ofVideo in
-            zip(keys, ofVideo).filter { present.isDisjoint(with: $0.1) }.map(\.0)
+            zip(keys, ofVideo).filter { _, alternatives in present.isDisjoint(with: alternatives) }.map {
+                key, _ in key
+            }
         }
     }
 

@@ -50,7 +50,8 @@ package struct SetScoreKey: Hashable {
         func line(_ video: Video) -> String {
             // With the prompt's length, so that it cannot run into the next line.
             let prompt = video.prompt.map { "\($0.utf8.count):\($0)" } ?? "-"
-            return "\(video.content) \(video.framesPerSecond) \(video.group ?? -1) \(prompt)"
+            let noGroup = -1
+            return "\(video.content) \(video.framesPerSecond) \(video.group ?? noGroup) \(prompt)"
         }
         func lines(_ videos: [Video]) -> [String] { ["\(videos.count) videos"] + videos.map(line) }
         let head = [metric, "\(version)", weights, referenceStatistics ?? ""]
