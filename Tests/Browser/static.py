@@ -32,6 +32,9 @@ for file in own, own.with_name("index.html"):
     file.write_text("mine")
 refused = subprocess.run(["i2vbench", "study", "export", "mail", "--out", own.parent], capture_output=True)
 assert refused.returncode == 64 and own.with_name("index.html").read_text() == "mine", refused
+pathlib.Path("unreadable/index.html").mkdir(parents=True)
+refused = subprocess.run(["i2vbench", "study", "export", "mail", "--out", "unreadable"], capture_output=True)
+assert refused.returncode == 64 and not pathlib.Path("unreadable/media").exists(), refused
 link = next(word for word in i2vbench("study", "export", "mail", "--out", "site").split() if "?rater=" in word)
 assert own.exists() and not stale.exists(), "an export removes the videos of earlier studies, and no others"
 

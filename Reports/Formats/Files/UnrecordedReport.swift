@@ -56,6 +56,7 @@ struct UnrecordedReport {
             recognised += entries([EventSummary.fileName], .csv)
         }
         if isSweep || names(in: "").contains("store.sqlite") {
+            // These are the tables of the ConsistI2V paper that a sweep can fill.
             let tables = names(in: "").filter { $0.wholeMatch(of: #/table-[1235]\.(md|tex)/#) != nil }
             recognised += entries(tables.filter { contains($0, "ConsistI2V") }, .paperTables)
         }

@@ -29,10 +29,8 @@ struct StudySite {
         }
         let newFingerprints = Set(contents.map(Self.fingerprint))
         let ownFingerprints = oldFingerprints.union(newFingerprints)
-        for path in contents.keys.sorted() {
-            guard let existing = fingerprint(ofFileAt: path), !ownFingerprints.contains(existing) else {
-                continue
-            }
+        for path in contents.keys.sorted() where FileManager.default.fileExists(atPath: file(path).path) {
+            if let existing = fingerprint(ofFileAt: path), ownFingerprints.contains(existing) { continue }
             throw RunnerError.option(
                 "--out", expected: "a folder without another \(path)", found: folder.path,
                 advice: "Choose a new folder, such as a subfolder of this one.")

@@ -79,6 +79,7 @@ extension ExperimentResults.Run {
         if changes.allSatisfy({ $0.kind != .samples }), after.hasOtherGroups(than: before) {
             changes.append(RunChange(.settings, "other groups of samples"))
         }
+        // Other variants or settings bring other factors with them, so these are named only if nothing else has changed.
         if changes.isEmpty, after.hasOtherFactors(than: before) {
             changes.append(RunChange(.settings, "other factors"))
         }
