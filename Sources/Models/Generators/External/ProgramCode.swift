@@ -14,6 +14,9 @@ import Synchronization
 /// 3. A file that is read for the first time is added to the record.
 ///
 /// `save` writes the record to the database before any result is stored.
+///
+/// The *tree* (`SourceTree`) is the program's files as they are now. A *usage* (`WorkerUsage`) is one report of a worker. A
+/// *remark* (`Remark`) is a fact about a file, such as "the program writes it", which a record stores among its files.
 package final class ProgramCode: Sendable {
     /// The settings that go into the keys, together with `revision`.
     package let settings: [String: String]
@@ -56,6 +59,7 @@ package final class ProgramCode: Sendable {
         var handledWrites: Set<String> = []
         /// The full paths of the files that the program is known to write.
         var written: Set<String> = []
+        /// Whether a worker has delivered an accepted result during this command.
         var hasAnswered = false
     }
 
@@ -83,6 +87,7 @@ package final class ProgramCode: Sendable {
         deletedInputs = entries.filter(\.isMissing).map(\.present)
         var state = State(facts: Facts(record: record), hasResults: decision.hasResults)
         for file in variant.tree.later { state.expected[file.fullPath] = file.sha256 }
+        // A deleted file has no present hash, so one of its recorded versions is expected, should it come back.
         for entry in entries where entry.present.name != SourceFile.scriptName {
             state.expected[entry.present.fullPath] =
                 entry.isMissing ? entry.versions.min() : entry.present.sha256
@@ -168,6 +173,7 @@ package final class ProgramCode: Sendable {
         return nil
     }
 
+    /// Notes the files that the program has written. The script, and files that are declared or named by options, stay inputs.
     private func addWrites(of usage: WorkerUsage, to state: inout State) {
         for path in usage.reads?.written ?? [] where state.handledWrites.insert(path).inserted {
             let name = tree.name(of: path)
@@ -192,6 +198,8 @@ package final class ProgramCode: Sendable {
                 continue
             }
 
+            // A known file is checked against the hash that is expected of it, and a new one against its present contents.
+            // Only a new file that belongs in the record gets past the third guard.
             let file = isNew ? tree.file(at: path, in: usage) : nil
             guard let expected = state.expected[path] ?? file?.sha256 else { continue }
             guard WorkerUsage.hash(reported, of: path) == expected else { return tree.path(of: path) }
@@ -226,9 +234,10 @@ package final class ProgramCode: Sendable {
             guard state.expected[path] == nil, !history.writers(of: name, tree).isEmpty else { return [] }
             state.facts.record.files.insert(Remark.written.about(name))
         }
+        // `addWrites` ran first, so a path that is new to `written` has not been written by this variant.
         let isOnlyRead = state.written.insert(path).inserted
-        let hasSources = isKnown && decision.hasResults
-        return isOnlyRead && isFilled && !hasSources ? history.sources(ofCache: name, tree) : []
+        let sourcesAreRecorded = isKnown && decision.hasResults
+        return isOnlyRead && isFilled && !sourcesAreRecorded ? history.sources(ofCache: name, tree) : []
     }
 
     /// Records all files of an option's folder if the program may have read them without that being reported.
@@ -313,6 +322,7 @@ package final class ProgramCode: Sendable {
     /// The files that were edited since this command began.
     package var changedFiles: [String] {
         var files = files.filter { !$0.isRemote && !$0.isVariable }
+        // The first file is the script. Its recorded hash may differ from the real one for a bundled adapter.
         files[0].sha256 = tree.scriptContents
         return files.filter { !$0.isValueOfOption && !missingFiles.contains($0.path) && hasChanged($0) }.map(
             \.path)

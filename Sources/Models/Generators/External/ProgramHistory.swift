@@ -15,6 +15,10 @@ import Synchronization
 /// 3. If there is none, make a record with a new revision. If a *neighbour*, that is another results folder, has a record of
 ///    the same files, its key is taken, so that its videos can be reused.
 /// 4. Add the present files to the record, and note for the user why results are reused or not.
+///
+/// A *variant* is the model or metric with one choice of options, and its *tree* (`SourceTree`) is its files as they are now.
+/// Besides files, a record holds *remarks* (`Remark`): facts such as "the program writes this file", stored as if they were
+/// files.
 package final class ProgramHistory: Sendable {
     /// The settings that determine a program's results, apart from its code.
     package struct Settings: Sendable {
@@ -42,9 +46,12 @@ package final class ProgramHistory: Sendable {
     private let runningWriters = Mutex<[String: ProgramRecord]>([:])
     /// `SourceTree.paths` of this command's variants, by their keys. Variants with other paths must not share a key.
     private let pathsByKey = Mutex<[String: [String]]>([:])
+    /// Whether the user says that records with other paths are of the present models.
     private let acceptsOtherPaths: Bool
+    /// `storedEdits`, and the edits that this command has declared harmless so far.
     private let edits: Mutex<Set<HarmlessEdit>>
     private let storedEdits: Set<HarmlessEdit>
+    /// The stored videos, which can disprove that an edit was harmless. It is nil without `--keep-videos`.
     private let evidence: (any VideoEvidence)?
     private let readNeighbours: @Sendable () -> [ProgramRecord]
     /// The records of other results folders, the latest first. They are read when a variant first has no record of its own.
@@ -76,8 +83,9 @@ package final class ProgramHistory: Sendable {
     /// The stored harmless edits, and those that this command has declared.
     package var harmlessEdits: Set<HarmlessEdit> { edits.withLock { $0 } }
 
-    /// The environment variables that ask a program, when it describes itself, where the recorded modules are and which files
-    /// the `weights` of earlier versions stand for.
+    /// Environment variables for a program that is started to describe itself. They list what the records mention, so that the
+    /// description can cover it: Python modules, whose locations are wanted; the `weights` values of records that do not list the
+    /// files behind them; and files that options have named, but that no longer exist.
     var questions: [String: String] {
         let modules = Set(records.flatMap(\.files).compactMap(SourceTree.topLevelModule))
         let weights = records.filter { !$0.hasRemoteFiles }.compactMap { record in
@@ -112,29 +120,24 @@ package final class ProgramHistory: Sendable {
     {
         let tree = SourceTree(worker.program, worker.description, worker.optionFiles)
         let settings = makeSettings(tree.options.settings)
+        // Earlier versions of i2vbench identified a folder by its weights. These are hashed only if such a record may exist.
         let earlier =
             records.haveEarlierFolders(tree, settings) ? makeSettings(tree.options.earlierSettings) : settings
         let variant = ProgramVariant(
             settings: settings, earlier: earlier, description: worker.description, tree: tree)
         // Edits that this command declares for other variants are left out, so the order of variants does not matter.
         var comparison = ProgramComparison(tree: tree, edits: storedEdits)
-        let ofScript = records(ofScript: tree, named: settings.values["name"])
-        let withSameSettings = variant.candidates(among: records, comparison).map(records.withKnownImports)
-            .map(tree.remote.completing).filter { isFree($0.key, for: tree) }
-        let candidates = atAcceptedPaths(withSameSettings, tree)
-        let keysOfScript = Set(ofScript.map(\.key))
-        let versions = candidates.filter {
-            ($0.script == nil || keysOfScript.contains($0.key)) && variant.hasSamePlaces(as: $0)
-        }
+        let related = relatedRecords(of: variant, comparison)
 
+        // The record whose results stay valid; nil if they must be computed again.
         var reusable = comparison.match(
-            among: (versions + candidates).uniqued(by: \.key).filter(variant.hasRange))
+            among: (related.versions + related.candidates).uniqued(by: \.key).filter(variant.hasRange))
         var decision = ProgramCode.Decision()
         if let evidence {
+            // `--keep-videos` declares the latest edits harmless, which can make the record from before them reusable.
             let kept = try KeptVideos(
-                comparison, currentRecord: reusable, versions: versions.filter(variant.hasRange),
-                ofScript: ofScript,
-                evidence)
+                comparison, currentRecord: reusable, versions: related.versions.filter(variant.hasRange),
+                ofScript: related.ofScript, evidence)
             comparison = kept.comparison
             reusable = kept.record ?? reusable
             decision.objection = kept.objection
@@ -143,43 +146,109 @@ package final class ProgramHistory: Sendable {
 
         if let reusable {
             decision.keepsOtherPaths = tree.placement(of: reusable) == .other
-        } else if let twin = comparison.match(
-            among: withSameSettings.filter { tree.placement(of: $0) == .other })
-        {
-            decision.hasTwin = comparison.entries(of: twin).allSatisfy(\.isUnchanged)
+        } else {
+            decision.hasTwin = hasTwin(among: related.withSameSettings, comparison)
         }
 
-        var record = reusable ?? newRecord(for: settings, tree, ofScript: ofScript)
-        if reusable == nil, let known = neighbourRecord(of: variant, comparison) {
-            // With the same key, the videos that the neighbour has made with these files can be taken.
-            record.settings = known.settings
-            record.revision = known.revision
-        }
+        var record = reusable ?? firstRecord(of: variant, comparison, ofScript: related.ofScript)
         pathsByKey.withLock { $0[record.key] = tree.paths }
-        // Records are ordered by their time of use. It is updated only if this record has to move ahead of another version,
-        // so that repeating a command does not write to the database.
-        let overtakesOthers = ofScript.prefix { $0.key != reusable?.key }.contains {
-            !comparison.sharedChanges(since: $0).isEmpty
-        }
-        if reusable == nil || overtakesOthers || versions.first != reusable { record.used = now }
-        if reusable != nil { record.files = updatedFiles(of: record, comparison) }
-        record.files.formUnion([tree.script] + tree.listed + tree.optionValues)
-        record.files.formUnion(tree.remote.files ?? [])
-        record.files.formUnion(variant.remarks(for: record))
-        if reusable != nil, !record.has(.variablesSeen) { record.files.formUnion(tree.variables.presumed) }
-        record.files.formUnion(tree.variables.entries(read: []) + [Remark.variablesSeen.about()])
-        record.script = tree.script.fullPath
+        if needsNewTimeOfUse(reusable, among: related, comparison) { record.used = now }
+        addPresentFiles(of: variant, to: &record, isReused: reusable != nil, comparison)
         try record.cacheDescription(of: worker)
 
+        // Tell the user what has changed since the variant last ran.
         decision.hasResults = reusable != nil
         let previousVersion =
-            reusable == nil ? comparison.origin(among: versions, by: comparison.changes) : versions.first
+            reusable == nil
+            ? comparison.origin(among: related.versions, by: comparison.changes) : related.versions.first
         if let previousVersion {
             decision.editedFiles = comparison.changes(since: previousVersion).map(\.present)
         } else if reusable == nil {
-            decision.otherChanges = ofScript.lazy.compactMap(variant.declaredChanges).first ?? []
+            decision.otherChanges = related.ofScript.lazy.compactMap(variant.declaredChanges).first ?? []
         }
         return ProgramCode(record, decision, variant, comparison, history: self)
+    }
+
+    /// The stored records that have to do with one variant. Their files may have been edited since.
+    private struct RelatedRecords {
+        /// The records of all variants of its script, whatever their settings.
+        var ofScript: [ProgramRecord]
+        /// The records with its settings, wherever their files were.
+        var withSameSettings: [ProgramRecord]
+        /// Those of `withSameSettings` whose paths are the present ones, have moved there, or are accepted by the user.
+        var candidates: [ProgramRecord]
+        /// Those of `candidates` that are this very variant at earlier times: of the same script, folders and choice of weights.
+        var versions: [ProgramRecord]
+    }
+
+    private func relatedRecords(of variant: ProgramVariant, _ comparison: ProgramComparison) -> RelatedRecords
+    {
+        let tree = variant.tree
+        let ofScript = records(ofScript: tree, named: variant.settings.values["name"])
+        // Records of earlier versions of i2vbench may lack their imports and remote files, which are filled in here.
+        let withSameSettings = variant.candidates(among: records, comparison).map(records.withKnownImports)
+            .map(tree.remote.completing).filter { isFree($0.key, for: tree) }
+        let candidates = atAcceptedPaths(withSameSettings, tree)
+        let keysOfScript = Set(ofScript.map(\.key))
+        let versions = candidates.filter { record in
+            let mayBeOfScript = record.script == nil || keysOfScript.contains(record.key)
+            return mayBeOfScript && variant.hasSamePlaces(as: record)
+        }
+        return RelatedRecords(
+            ofScript: ofScript, withSameSettings: withSameSettings, candidates: candidates, versions: versions
+        )
+    }
+
+    /// Whether one of the records is of a *twin*: a model with identical files at other paths that still exist, such as a copy of
+    /// the script. A twin counts as another model, so its results are not reused.
+    private func hasTwin(among records: [ProgramRecord], _ comparison: ProgramComparison) -> Bool {
+        let atOtherPaths = records.filter { comparison.tree.placement(of: $0) == .other }
+        guard let match = comparison.match(among: atOtherPaths) else { return false }
+        return comparison.entries(of: match).allSatisfy(\.isUnchanged)
+    }
+
+    /// Makes the record for files that have no results in this folder yet.
+    private func firstRecord(
+        of variant: ProgramVariant, _ comparison: ProgramComparison, ofScript: [ProgramRecord]
+    )
+        -> ProgramRecord
+    {
+        var record = newRecord(for: variant.settings, variant.tree, ofScript: ofScript)
+        if let neighbour = neighbourRecord(of: variant, comparison) {
+            // With the same key, the videos that the neighbour has made with these files can be taken.
+            record.settings = neighbour.settings
+            record.revision = neighbour.revision
+        }
+        return record
+    }
+
+    /// Records are ordered by their time of use. That of a reused record is updated only if it has to move ahead of another
+    /// version of the code, so that repeating a command does not write to the database.
+    ///
+    /// - Parameter reused: nil for a new record, which always gets the present time.
+    private func needsNewTimeOfUse(
+        _ reused: ProgramRecord?, among related: RelatedRecords, _ comparison: ProgramComparison
+    ) -> Bool {
+        let usedLater = related.ofScript.prefix { $0.key != reused?.key }
+        let isBehindOtherCode = usedLater.contains { !comparison.sharedChanges(since: $0).isEmpty }
+        return reused == nil || isBehindOtherCode || related.versions.first != reused
+    }
+
+    /// Adds the files, remote weights and environment variables that are known before the program runs.
+    private func addPresentFiles(
+        of variant: ProgramVariant, to record: inout ProgramRecord, isReused: Bool,
+        _ comparison: ProgramComparison
+    ) {
+        let tree = variant.tree
+        if isReused { record.files = updatedFiles(of: record, comparison) }
+        record.files.formUnion([tree.script] + tree.listed + tree.optionValues)
+        record.files.formUnion(tree.remote.files ?? [])
+        record.files.formUnion(variant.remarks(for: record))
+        // Results from before variables were recorded are assumed to have been made with the present values.
+        if isReused, !record.has(.variablesSeen) { record.files.formUnion(tree.variables.presumed) }
+        // No process has read a variable yet, so this adds only the declared ones.
+        record.files.formUnion(tree.variables.entries(read: []) + [Remark.variablesSeen.about()])
+        record.script = tree.script.fullPath
     }
 
     /// Whether no variant of this command with other paths has taken the key.
@@ -193,6 +262,7 @@ package final class ProgramHistory: Sendable {
         let isKnownHere = zip(candidates, placements).contains { record, placement in
             record.script != nil && placement == .same
         }
+        // Placements are ordered by how far they are from the present paths: same, fileMoved, moved, other.
         let limitForUnknownPaths: Placement = acceptsOtherPaths ? .other : .moved
         let limit = isKnownHere ? .fileMoved : limitForUnknownPaths
         return zip(candidates, placements).filter { $1 <= limit }.map(\.0)
@@ -218,7 +288,11 @@ package final class ProgramHistory: Sendable {
         }
     }
 
-    /// The changes since a shard's record. With `--keep-videos`, they are declared harmless instead, unless videos disprove it.
+    /// Returns the files that have changed since a shard ran. A shard is a part of a run with a database of its own.
+    ///
+    /// With `--keep-videos`, the changes are declared harmless and none is returned, unless the videos of the two records differ.
+    ///
+    /// - Parameter own: the record of the present variant, into whose results the shard is to be merged.
     func changes(inShard record: ProgramRecord, joining own: ProgramRecord, _ tree: SourceTree) throws
         -> [SourceFile]
     {

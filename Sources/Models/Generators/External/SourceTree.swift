@@ -10,6 +10,11 @@ import Records
 /// results. There, a file has a *name* that says how the program has found it, such as `option ckpt` or `import net.blocks`;
 /// see `FileRole`. This type works in both directions: `file(at:in:)` names a file that a process has read, and `present(_:)`
 /// finds the file that a recorded name stands for today.
+///
+/// The *description* is what the program prints about itself when it starts. A file's `fullPath` is absolute, and its `path` is
+/// relative to the script's folder. A *numbered* path, such as `runs/step_200/model.pt`, may be the newest of a series, which
+/// the program has picked by itself. Its name then has the pattern `runs/step_#/model.pt`, so that a later one counts as a
+/// change.
 struct SourceTree: Sendable {
     let script: SourceFile
     /// The real hash of the script's file. For a bundled adapter, `script` may have another one.
@@ -26,11 +31,12 @@ struct SourceTree: Sendable {
     private(set) var optionValues: [SourceFile] = []
     /// The names of the files that it lists, which count even if it writes them.
     private(set) var declared: Set<String> = []
+    /// Whether its processes report the files that they read.
     let seesReads: Bool
     /// The folder to which paths are relative. Python resolves links to the script before it looks for modules next to it.
     private let folder: String
     private let realScript: String
-    /// The value of `WorkerDescription.locations`.
+    /// The path of each top-level Python module, by its name, from the description.
     private let locations: [String: String]
     private var byName: [String: SourceFile] = [:]
     private var byPath: [String: SourceFile] = [:]
@@ -101,6 +107,7 @@ struct SourceTree: Sendable {
         return "/" + (base + parts.dropFirst(levelsUp)).joined(separator: "/")
     }
 
+    /// The name of a file: the one it has already, its place within the innermost folder that an option names, or else its path.
     func name(of fullPath: String) -> String {
         if let known = byPath[fullPath] { return known.name }
         for value in optionValues.sorted(by: { $0.fullPath.count > $1.fullPath.count }) {
@@ -134,6 +141,7 @@ struct SourceTree: Sendable {
         guard var file = file(at: fullPath) else { return nil }
         guard byPath[fullPath] == nil, !file.isValueOfOption else { return file }
         if let module = usage.modules[fullPath] {
+            // A Python module is either found by its name on the search path, or loaded from an explicit path.
             let isOnSearchPath = Self.path(of: module, like: fullPath, in: usage.locations) == fullPath
             if isOnSearchPath {
                 file.name = FileRole.importedModule.name(module)
@@ -143,8 +151,10 @@ struct SourceTree: Sendable {
         } else if file.option == nil, let snapshot = MovingPaths.Snapshot(fullPath),
             snapshot.newest == fullPath, !snapshot.isPinned(in: usage)
         {
+            // It is in the newest snapshot of the Hugging Face cache, and the program has not asked for that very commit.
             file.name = FileRole.hub.name(snapshot.name)
         } else if let choice = MovingPaths.choice(of: fullPath, in: usage), !isChosenByOption(choice.path) {
+            // The program has picked it from a numbered series by itself.
             let split = choice.path
             file.name = choice.role.name(path(of: "\(split.folder)/\(split.pattern)\(split.rest)"))
         }
@@ -193,6 +203,7 @@ struct SourceTree: Sendable {
             return nil
         }
         guard parts.count > 1 else { return location }
+        // Below the folder of `net/__init__.py`, the module is `blocks/conv.py`, or `blocks/conv/__init__.py` if it is a package.
         let depth = former.fileName.hasPrefix("__init__.") ? parts.count : parts.count - 1
         return location.parentFolder + "/" + former.split(separator: "/").suffix(depth).joined(separator: "/")
     }

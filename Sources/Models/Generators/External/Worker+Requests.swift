@@ -3,6 +3,8 @@ import Hashing
 import Synchronization
 import Tensor
 
+// A worker is the process that runs a custom model or metric. It is sent requests as lines of JSON, and writes messages back. A
+// session is one life of that process. Its usage is what it has read so far, which `ProgramCode` checks before a result counts.
 extension Worker {
     /// A line that the worker writes after its description: progress, a log message, or an answer.
     struct Message: Decodable {
@@ -19,7 +21,9 @@ extension Worker {
         var fps: Double?
         var value: Double?
         var parts: [String: [Double]]?
+        /// True when the model is loaded. It accepts any value, and counts only as `announcesLoaded` says.
         var loaded: OptionValue?
+        /// The files, variables and options that the process has read.
         var used: WorkerUsage?
 
         private enum CodingKeys: String, CodingKey {
@@ -28,8 +32,10 @@ extension Worker {
 
         var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
 
+        /// Whether it ends a request. An answer may have no field of its own, so it is recognised by not being anything else.
         var isAnswer: Bool {
-            error != nil || progress == nil && log == nil && used == nil && !announcesLoaded
+            let isStatus = progress != nil || log != nil || used != nil || announcesLoaded
+            return error != nil || !isStatus
         }
     }
 
@@ -198,10 +204,13 @@ private struct Exchange {
         if let usage = message.used {
             session.usage = worker.code?.withVariables(usage) ?? usage
             worker.startOptions.names.withLock { $0.formUnion(usage.options) }
+            // The process may just have revealed that it reads an option at its start. If it was started with another value of
+            // that option than the present one, it runs the wrong model.
             guard worker.model(with: session.options) == worker.model else { return false }
         }
         if message.announcesLoaded {
-            // Training may overwrite the checkpoint before the first video is finished.
+            // The files are checked now, and not only with the first answer, because a training may overwrite the checkpoint by
+            // then.
             if let file = worker.code?.add(session.usage, hasResult: false) { throw worker.changed(file) }
             reply.loading += lap()
             reply.includesLoading = false
@@ -209,6 +218,7 @@ private struct Exchange {
         }
         guard message.isAnswer else { return true }
 
+        // An answer may omit its id if only one request is waiting.
         let onlyID = awaitedPositions.count == 1 ? awaitedPositions.keys.first : nil
         guard let id = message.id ?? onlyID, let position = awaitedPositions.removeValue(forKey: id) else {
             throw WorkerError.garbled(worker: name, found: "an answer to request \(message.id ?? 0)")
