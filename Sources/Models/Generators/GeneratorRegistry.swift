@@ -1,7 +1,10 @@
 import Checkpoints
 import Records
 
-/// All generators, by name.
+/// Lists the built-in video generators, and builds them by their ids.
+///
+/// A generator normally animates a given image. With the options of `GeneratedFirstFrame`, Stable Diffusion first makes that
+/// image from the prompt, so the generator then needs a second model.
 package enum GeneratorRegistry {
     /// All generators, one per line.
     package static let all: [any BundledGenerator.Type] = [
@@ -41,12 +44,15 @@ package enum GeneratorRegistry {
         -> [NeededModel]
     {
         let video = NeededModel(networks: try generator(id).descriptor.networks, weights: weights)
+        // A generator without networks needs no model at all.
         guard !video.networks.isEmpty, let firstFrame = GeneratedFirstFrame(options, videoWeights: weights)
         else { return [video] }
         return [video, NeededModel(networks: GeneratedFirstFrame.networks, weights: firstFrame.weights)]
     }
 
-    /// The weights of the generator `id` with the sources of the parts that a lone U-Net lacks.
+    /// Adds sources for the missing parts to weights that consist only of a U-Net, such as a checkpoint of a training run.
+    ///
+    /// ConsistI2V also needs an autoencoder and a text encoder. The weights of other generators are returned unchanged.
     ///
     /// - Parameter others: the command's other weights, in order of preference.
     package static func completing(
@@ -56,14 +62,15 @@ package enum GeneratorRegistry {
             ? try ConsistI2VModel.completing(weights, with: others, locator: locator) : weights
     }
 
-    /// Checks that every source in a list of weights supplies something.
+    /// Checks that each file or folder in `setup.weights` has weights for at least one network of the generator.
     ///
-    /// - Parameter ofMetrics: the weights of the metrics, whose sources need not.
-    /// - Returns: warnings.
+    /// - Parameter ofMetrics: the weights of the metrics. A source that is also among these may have nothing for the generator.
+    /// - Returns: warnings about unused sources that may be meant as a fallback. Other unused sources are an error.
     package static func checkWeights(of id: String, _ setup: GeneratorSetup, ofMetrics: WeightChoice? = nil)
         throws
         -> [String]
     {
+        // The model for first frames counts only if it takes its weights from the same list.
         let networks = try models(of: id, weights: setup.weights, options: setup.options)
             .filter { $0.weights == setup.weights }.flatMap(\.networks).uniqued()
         return try setup.locator.checkUse(of: setup.weights, for: networks, ofMetrics: ofMetrics)
@@ -77,15 +84,18 @@ package enum GeneratorRegistry {
 
     /// All options of all generators, each with the ids of the generators that have it. Choices are merged.
     package static var options: [(option: GeneratorOption, generators: [String])] {
-        let declared = all.flatMap { generator in generator.options.map { ($0, generator.id) } }
-        return declared.reduce(into: []) { found, next in
-            if let index = found.firstIndex(where: { $0.option.name == next.0.name }) {
-                found[index].option = found[index].option.joined(with: next.0)
-                found[index].generators.append(next.1)
-            } else {
-                found.append((next.0, [next.1]))
+        var merged: [(option: GeneratorOption, generators: [String])] = []
+        for generator in all {
+            for option in generator.options {
+                if let index = merged.firstIndex(where: { $0.option.name == option.name }) {
+                    merged[index].option = merged[index].option.joined(with: option)
+                    merged[index].generators.append(generator.id)
+                } else {
+                    merged.append((option, [generator.id]))
+                }
             }
         }
+        return merged
     }
 }
 
@@ -151,7 +161,7 @@ extension BundledGenerator {
 
     package var abilities: GeneratorAbilities { ownAbilities }
 
-    /// What every generator of this package tells.
+    /// The abilities that follow from the cost, title and settings. A generator that implements `abilities` can start from these.
     var ownAbilities: GeneratorAbilities {
         var abilities = GeneratorAbilities(cost: cost)
         abilities.title = title
@@ -189,9 +199,11 @@ public struct GeneratorSetup: Sendable {
     package var prescribed: GeneratorOptionValues
     /// Options of the user. They override everything else, and unknown ones are an error.
     package var options: GeneratorOptionValues
-    /// How many guidance copies share a forward pass. Pixels do not depend on it.
+    /// Guidance runs the network on several copies of a video, such as with and without the prompt. This is how many of them
+    /// share a forward pass. Pixels do not depend on it.
     package var batch: BatchSize
-    /// Whether the generator only resolves settings for the authors' code, which can run U-Nets that ours cannot.
+    /// True if the videos will be made by the Python code of the model's authors, and this generator only works out the settings.
+    /// That code can run U-Nets that ours cannot.
     package var runsAuthorsCode = false
 
     public init(
@@ -207,15 +219,18 @@ public struct GeneratorSetup: Sendable {
     /// Maximum width of formats for demo-size models.
     package static let demoWidth = 64
 
-    /// Settings in this order, later over earlier: what fits the model, the test set's protocol and sampler, the user's.
+    /// Returns the final settings. Later sources override earlier ones: `base`, the test set's format, its options, the user's.
     ///
-    /// - Parameter isDemoSize: whether the model has one size only, which then goes before the test set's.
+    /// - Parameters:
+    ///   - base: the defaults that fit the model.
+    ///   - isDemoSize: whether it is a small demo model. That ignores a test set's format if it is wider than `demoWidth`.
     func settings<Settings: GeneratorSettings>(over base: Settings, isDemoSize: Bool) -> Settings {
         var settings = base
         if let format, !isDemoSize || format.width <= Self.demoWidth { settings.format = format }
         settings.apply(prescribed)
         settings.apply(options)
-        // The authors' code has only its own rule.
+        // The fit says how an input image is brought to the video's shape. Unless the user has chosen one, the standard fit
+        // applies, which crops for videos that are not square. The authors' code offers no such choice.
         guard options[ImageFit.option] == nil, !runsAuthorsCode,
             let fitting = settings as? any FittingSettings
         else { return settings }

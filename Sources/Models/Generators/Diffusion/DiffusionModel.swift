@@ -55,6 +55,9 @@ private let checkedLayouts = Mutex<Set<[String]>>([])
 
 /// The networks of a latent diffusion model with their weights.
 ///
+/// The model has three components. The text encoder turns a prompt into embeddings. The autoencoder (VAE) turns an image into a
+/// *posterior*, the distribution from which its latents are drawn. The U-Net removes noise from latents.
+///
 /// Networks are loaded when first needed and shared by all generators that use them. Embeddings of prompts and
 /// posteriors of first frames are cached. On the CPU, a large model releases its text encoder after each use, because
 /// loading it takes no time compared with a video. On a GPU it would take longer than the video, so the text
@@ -127,6 +130,8 @@ package final class DiffusionModel<UNet: DiffusionUNet>: Sendable {
     }
 
     /// Whether it is a full-size model, for which time and the memory of idle networks matter.
+    ///
+    /// The sum of the U-Net's and the text encoder's widths serves as a rough measure of size.
     var isLarge: Bool {
         configuration.unet.blockOutChannels.reduce(0, +) + configuration.textEncoder.hiddenSize > 1024
     }
@@ -229,6 +234,7 @@ extension DiffusionModel {
     ) throws -> DiffusionModel {
         switch weights {
         case .list:
+            // Several sources, such as `my-unet,official`, each of which may supply some of the components.
             return try open(list: weights, size: size, locator: locator)
         case .synthetic(let salt):
             return try synthetic(size, salt: salt)
@@ -239,7 +245,7 @@ extension DiffusionModel {
                 throw CheckpointError.unpublished(network: UNet.name)
             }
             guard let unet = locator.officialFile(for: file) else {
-                // Says where the file belongs and where to get it.
+                // The file is missing, so this call throws. Its error says where the file belongs and where to get it.
                 _ = try locator.weights(for: UNet.name, .official)
                 preconditionFailure("\(file.location) is absent and was opened")
             }
@@ -247,7 +253,10 @@ extension DiffusionModel {
                 try locator.weights(for: network($0), .official)
             }
         case .path(let path):
-            guard (try? OfficialFile.file(for: UNet.name)) != nil else {
+            // The locator finds a U-Net by the registry of official files. For a model that is not in the registry, the path must
+            // be a folder with a subfolder for each component. Otherwise it may also name a U-Net's file inside such a folder.
+            let isInRegistry = (try? OfficialFile.file(for: UNet.name)) != nil
+            guard isInRegistry else {
                 return try model(of: ModelFolder(path)) {
                     try locator.weights(for: UNet.name, .path("\(path)/\($0.rawValue)"))
                 }
@@ -292,7 +301,7 @@ extension DiffusionModel {
         Bundle.module.bundleURL.appendingPathComponent("Resources/" + path)
     }
 
-    /// The network in the registry of published files whose weights a component's are.
+    /// The id under which the registry of official files lists a component's weights.
     static func network(_ component: Component) -> String {
         switch component {
         case .unet: UNet.name

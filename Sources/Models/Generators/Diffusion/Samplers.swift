@@ -137,6 +137,8 @@ package struct DDIMSchedule: Sendable {
             : (Float(config.betaStart), Float(config.betaEnd))
         let count = config.trainingSteps
         let increment = (end - start) / Float(count - 1)
+        // As in PyTorch's `linspace`, the first half is counted from the start and the second from the end, which affects
+        // rounding.
         return (0..<count).map { index in
             let value =
                 index < count / 2
@@ -147,14 +149,18 @@ package struct DDIMSchedule: Sendable {
     }
 }
 
+/// The coefficients of one DDIM step; see `DDIMSchedule` for the formulas.
 package struct DDIMStep: Sendable {
     /// ᾱ of this timestep and of the next lower one.
     package let alpha: Float
     package let nextAlpha: Float
+    /// √ᾱ, √(1-ᾱ) and √ᾱ'.
     let signal: Float
     let deviation: Float
     let nextSignal: Float
+    /// √(1-ᾱ'-σ²), the factor of the predicted noise.
     let direction: Float
+    /// σ, the factor of fresh noise.
     let sigma: Float
 
     package init(_ schedule: DDIMSchedule, timestep: Int, steps: Int, eta: Float) {
