@@ -58,6 +58,11 @@ package struct AMTConfig: Codable, Hashable, Sendable, NetworkConfig {
 
 /// AMT: interpolates the frame between two frames, using flows refined by all-pairs correlations.
 ///
+/// Both frames are encoded into a pyramid of four levels. From the coarsest to the finest, decoders estimate the flows from the
+/// middle frame to each of the two, and update blocks correct them from the correlations. The last decoder gives K such pairs of
+/// flows, called *fields*. Each yields a *candidate* for the middle frame, and the result is their mean plus a learned
+/// correction.
+///
 /// Shapes: pairs of frames `[B, H, W, 3]` in [0, 1] to `[B, H, W, 3]` in [0, 1]. Sides (after scaling) are multiples of
 /// 16 and at least `config.smallestSide` (the published code gives NaN below). Entries of a batch are independent.
 /// Source: Li et al. 2023 (arXiv 2304.09790), AMT-S.
@@ -84,6 +89,9 @@ package struct AMT: Network {
             output: config.featureWidth, normalization: .instance, isBottleneck: true)
         encoder = try AMTPyramidEncoder(weights("encoder"), config)
         let (widths, fields) = (config.pyramidWidths, config.fields)
+        // The coarsest decoder reads the features of both frames and one channel with the time. Each finer one reads those
+        // features, the previous decoder's, and two flows (4 channels). It returns two flows and features, or, at the finest
+        // level, 8 channels for each field (see `AMTCandidates`).
         decoders = try [3, 2, 1, 0].map { level in
             let isFirst = level == 3
             return try AMTDecoder(
@@ -124,29 +132,30 @@ package struct AMT: Network {
 
     /// The middle frame before it is clamped, from centred frames.
     private func interpolated(
-        _ near: Tensor, _ far: Tensor, means: Tensor, size: (height: Int, width: Int), time: Float,
+        _ first: Tensor, _ second: Tensor, means: Tensor, size: (height: Int, width: Int), time: Float,
         scale: Double,
         trace: Trace?
     ) -> Tensor {
         let (height, width) = size
         var candidates = candidates(
-            near.resizedBilinear(height: height, width: width),
-            far.resizedBilinear(height: height, width: width), time: time, trace: trace)
+            first.resizedBilinear(height: height, width: width),
+            second.resizedBilinear(height: height, width: width), time: time, trace: trace)
         trace?.recordImages("flow0_1", candidates.toFirst)
         trace?.recordImages("mask", candidates.masks)
         trace?.recordImages("img_res", candidates.residuals)
-        if height != near.shape[1] || width != near.shape[2] {
+        if height != first.shape[1] || width != first.shape[2] {
             candidates = candidates.resized(
-                height: near.shape[1], width: near.shape[2], factor: Float(1 / scale))
+                height: first.shape[1], width: first.shape[2], factor: Float(1 / scale))
         }
-        let blended = candidates.blended(near, far, means: means)
+        let blended = candidates.blended(first, second, means: means)
         let correction = combination[1](combination[0](blended))
         return Self.mean(of: blended, fields: config.fields, plus: correction)
     }
 
-    private func candidates(_ near: Tensor, _ far: Tensor, time: Float, trace: Trace?) -> AMTCandidates {
-        let batch = near.shape[0]
-        let both = Tensor.stacked([near, far])
+    /// Runs the encoders and all decoders on centred frames `[B, H, W, 3]`. Both frames go through the encoders as one batch.
+    private func candidates(_ first: Tensor, _ second: Tensor, time: Float, trace: Trace?) -> AMTCandidates {
+        let batch = first.shape[0]
+        let both = Tensor.stacked([first, second])
         let features = featureEncoder(both)
         let correlations = AMTCorrelations(
             features[0..<batch], features[batch..<2 * batch], levels: config.correlationLevels)
@@ -156,10 +165,10 @@ package struct AMT: Network {
         trace?.recordImages("enc4", pyramid[3])
         var flows: AMTFlows?
         for (step, level) in [3, 2, 1].enumerated() {
-            let (ours, theirs) = (pyramid[level][0..<batch], pyramid[level][batch..<2 * batch])
+            let (ofFirst, ofSecond) = (pyramid[level][0..<batch], pyramid[level][batch..<2 * batch])
             let input =
-                flows.map { Self.decoderInput($0, ours, theirs) }
-                ?? .joined([ours, theirs, Tensor(ours.shape.dropLast() + [1], filledWith: time)])
+                flows.map { Self.decoderInput($0, ofFirst, ofSecond) }
+                ?? .joined([ofFirst, ofSecond, Tensor(ofFirst.shape.dropLast() + [1], filledWith: time)])
             let decoded = AMTFlows(decoders[step](input), onto: flows)
             flows = updates[step](decoded, correlations, time: time)
             trace?.recordImages("flow0_\(level + 1)", flows!.toFirst)
@@ -170,14 +179,16 @@ package struct AMT: Network {
         return AMTCandidates(decoders[3](last), fields: config.fields, onto: flows!)
     }
 
-    private static func decoderInput(_ flows: AMTFlows, _ ours: Tensor, _ theirs: Tensor) -> Tensor {
+    private static func decoderInput(_ flows: AMTFlows, _ ofFirst: Tensor, _ ofSecond: Tensor) -> Tensor {
         .joined([
-            flows.features, ours.warped(by: flows.toFirst), theirs.warped(by: flows.toSecond), flows.joined,
+            flows.features, ofFirst.warped(by: flows.toFirst), ofSecond.warped(by: flows.toSecond),
+            flows.joined,
         ])
     }
 
     /// The mean of the K candidates `[B, H, W, 3K]` and a correction `[B, H, W, 3]`.
     private static func mean(of candidates: Tensor, fields: Int, plus correction: Tensor) -> Tensor {
+        // A device's graph gets the formula in basic operations, and the CPU has one kernel for it.
         if DeviceGraph.isRecording {
             let parts = (0..<fields).map { candidates.columns(3 * $0..<3 * $0 + 3) }
             return parts.dropFirst().reduce(parts[0]) { $0 + $1 } * (1 / Float(fields)) + correction
@@ -206,6 +217,7 @@ package struct AMT: Network {
 
     /// Bytes that correlations of pairs of frames take beside everything else.
     package static func correlationBytes(pairs: Int, pixels: Int) -> Int {
+        // The correlated feature maps have one cell for 8 × 8 pixels.
         AMTCorrelations.mapBytes(pairs: pairs, places: pixels / 64)
     }
 
@@ -221,7 +233,8 @@ package struct AMT: Network {
 struct AMTCandidates: Sendable {
     var toFirst, toSecond, masks, residuals: Tensor
 
-    /// - Parameter output: `[B, H, W, 8K]`, of which the flows correct twice enlarged coarser ones.
+    /// - Parameter output: `[B, H, W, 8K]`, with 2K channels for the flows to each frame, K for the masks and 3K for the
+    ///   residuals. Its flows are corrections to those of `coarser`, enlarged to twice their size.
     init(_ output: Tensor, fields: Int, onto coarser: AMTFlows) {
         func flows(_ start: Int, _ flow: Tensor) -> Tensor {
             output.columns(start..<start + 2 * fields)

@@ -90,7 +90,7 @@ package struct UNetPass: Sendable {
     var text: TextContext
     /// `silu(time embedding + stride embedding)`, one row for all frames or one for each `[1 or N, E]`.
     var activatedEmbedding: Tensor
-    /// Whether frame 0 leaves every look-back module as it came.
+    /// Whether look-back modules, which mix earlier frames into each frame, leave frame 0 unchanged.
     var holdsFirstFrame = false
     var trace: Trace?
 
@@ -104,7 +104,11 @@ package struct UNetPass: Sendable {
     }
 }
 
-/// The way through every U-Net here: entrance, blocks with skip connections between them, exit.
+/// The part that all U-Nets here share: a first convolution, down blocks, a middle, up blocks with skip connections from the down
+/// blocks, and a last convolution.
+///
+/// It works on images `[N, h, w, C]`, where N covers all frames of the B videos of a batch. On a device such as a GPU, the
+/// forward pass is recorded as a graph, whose result is checked against the CPU's (`comparison`).
 struct UNetTrunk: Sendable {
     private let config: UNetConfig
     let timeEmbedding: TimestepEmbedding
@@ -142,7 +146,7 @@ struct UNetTrunk: Sendable {
 
     func prepare(text: Tensor) -> TextContext { TextContext(text, transformers) }
 
-    /// - Parameter axes: of a sample, without the channels.
+    /// - Parameter axes: the names of the axes before the channels, separated by commas, such as `B, F, h, w`.
     /// - Throws: `NetworkError.input` for a sample or a number of prompts that do not fit.
     func check(_ sample: Tensor, _ axes: String, _ text: TextContext) throws {
         let shape = sample.shape
@@ -166,8 +170,11 @@ struct UNetTrunk: Sendable {
         _ inputs: [Tensor], _ pass: UNetPass, addedEmbedding: Tensor? = nil, images: ([Tensor]) -> Tensor,
         result: (Tensor) -> Tensor
     ) throws -> Tensor {
-        let (text, embedding) = (inputs.count, inputs.count + 1)
-        // A single entry proves nothing about batches, so these get a check of their own.
+        // The graph takes the caller's inputs, then the prompts, then the embedding.
+        let promptsIndex = inputs.count
+        let embeddingIndex = inputs.count + 1
+        // Each combination of these flags gets its own graph and its own check. The last is there because a check of a single
+        // video proves nothing about batches.
         let variant = [
             pass.conditioning.spatial, pass.conditioning.temporal, pass.holdsFirstFrame, pass.text.batch > 1,
         ]
@@ -175,11 +182,11 @@ struct UNetTrunk: Sendable {
         let all = inputs + [pass.text.prompts, pass.activatedEmbedding]
         return try graph(all, variant: variant, comparison: comparison(of: pass, addedEmbedding)) { given in
             var pass = pass
-            // A check brings its own prompts.
-            if isOnDevice || given[text].pointer != pass.text.prompts.pointer {
-                pass.text = prepare(text: given[text])
+            // What was prepared from the prompts can be reused only on the CPU, and not in a check, which brings other prompts.
+            if isOnDevice || given[promptsIndex].pointer != pass.text.prompts.pointer {
+                pass.text = prepare(text: given[promptsIndex])
             }
-            pass.activatedEmbedding = given[embedding]
+            pass.activatedEmbedding = given[embeddingIndex]
             return [result(forward(images(given), pass))]
         }[0]
     }
@@ -190,7 +197,8 @@ struct UNetTrunk: Sendable {
     /// Sources/Compute/Accelerator/README.md has the measured rounding, and the differences that faults cause.
     private static let largestDifference = 0.02
 
-    /// Compares the last video of a batch. The inputs of the graph end with the prompts and the embedding.
+    /// Says how a device's result is checked. The CPU computes only the last video of the batch: it gets the last entry of each
+    /// input, and the last `frames` rows of the embedding. The probe replaces the last two inputs, the prompts and the embedding.
     private func comparison(of pass: UNetPass, _ addedEmbedding: Tensor?) -> CPUComparison {
         func last(_ count: Int, of tensor: Tensor) -> Tensor {
             tensor[max(0, tensor.shape[0] - count)..<tensor.shape[0]]
@@ -268,6 +276,8 @@ struct UNetUpBlock: Sendable {
 
     init(_ scope: WeightScope, index: Int, factory: inout UNetLayerFactory) throws {
         let (config, widths) = (factory.config, factory.config.blockOutChannels)
+        // Up blocks count from the deepest level, and `widths` from the finest. A block has one layer more than its down block,
+        // for the skip connection from the level above, which has that level's width.
         let level = widths.count - 1 - index
         let previous = widths[min(level + 1, widths.count - 1)]
         layers = try (0...config.layersPerBlock).map { layer in
@@ -284,6 +294,7 @@ struct UNetUpBlock: Sendable {
         var h = x
         for layer in layers {
             let skip = skips.removeLast()
+            // A skip from before the first use of the prompts may have fewer entries than `h`, and is then repeated.
             h = layer(.joined(h, skip.tiled(h.shape[0] / skip.shape[0])), pass)
         }
         guard let upsampler, let next = skips.last else { return h }

@@ -5,7 +5,10 @@ import Tensor
 
 /// GRiT: detects objects and describes each in free text.
 ///
-/// Backbone, feature pyramid, class-agnostic proposals, three stages of refinement, a text decoder.
+/// A backbone and a feature pyramid turn an image into feature maps at five resolutions, the *levels*. For each cell of these,
+/// the proposal head gives five numbers: a *heat*, which says how likely an object is centred there, and the distances to the
+/// four sides of its box. A cascade of three stages refines the proposed boxes, and a text decoder describes those that remain.
+///
 /// Source: Wu et al. 2022 (arXiv 2212.00280), ViT-B, the object detection task, as VBench runs it.
 /// Differs: the mask head is not run, because masks are not used.
 package struct GRiT: Network {
@@ -38,7 +41,7 @@ package struct GRiT: Network {
         decoder = try RegionTextDecoder(scope("roi_heads")("text_decoder")("textual"), config)
     }
 
-    /// Masks, an alias of the text decoder, normalisation constants, counters.
+    /// Whether a tensor of the checkpoint may go unused: masks, an alias of the text decoder, normalisation constants, counters.
     package static func isOptional(_ tensor: String) -> Bool {
         ["roi_heads.mask_head.", "roi_heads.text_decoder_det.", "pixel_mean", "pixel_std"].contains {
             tensor.hasPrefix($0)
@@ -59,7 +62,8 @@ package struct GRiT: Network {
         try Self.check(
             images, "B, H, W, C", images.rank == 4 && images.shape[3] == 3 && images.count > 0,
             "images of at least one pixel, 3 channels")
-        // One image has enough tokens to keep a GPU busy.
+        // One image has enough tokens to keep a GPU busy, hence `batch: 1`. The graph returns the pooled levels, followed by the
+        // proposal maps of all levels.
         let maps = try graph([normalised(images)], batch: 1) { inputs in
             let levels = pyramid(backbone(inputs[0], trace: trace), trace: trace)
             return levels.prefix(Self.pooledLevels) + proposals.outputs(levels, trace: trace)
@@ -79,6 +83,7 @@ package struct GRiT: Network {
         let result = Tensor([images.shape[0], rows, columns, 3], filledWith: 0)
         let normalised = Normalization(mean: config.pixelMean, standardDeviation: config.pixelDeviation)(
             images, white: 1)
+        // Copy each row of pixels into the larger tensor. `line / height` is its image, and `line % height` its row there.
         for line in 0..<images.shape[0] * height {
             (result.pointer + (line / height * rows + line % height) * columns * 3)
                 .update(from: normalised.pointer + line * width * 3, count: width * 3)
@@ -148,6 +153,7 @@ package struct GRiT: Network {
                 detections[index].captionTokens = try detection(kept[index], captions[index]).tokens
             }
         }
+        // Split the flat list by image again.
         var next = 0
         return found.map { candidates in
             defer { next += candidates.count }
@@ -159,7 +165,8 @@ package struct GRiT: Network {
     func candidates(_ proposals: [ProposalHead.Proposal], image: Int, _ features: Features) throws
         -> [Candidate]
     {
-        // What refinement finds only lowers a proposal's score, so that those with too low a one need none.
+        // Objectness is √(probability · score), and a probability is at most 1. A proposal whose √score is already too low
+        // cannot pass, and is not refined.
         let proposals = proposals.filter { $0.score.squareRoot() > config.scoreThreshold }
         let refined = try refined(proposals.map(\.box), image: image, features)
         guard refined.allSatisfy({ $0.box.isFinite && $0.probability.isFinite }) else {
@@ -220,6 +227,7 @@ package struct GRiT: Network {
     package static func sparing(_ weights: any WeightSource) -> any WeightSource {
         guard weights.identity.provenance == .synthetic else { return weights }
         let config = GRiTConfig()
+        // An adjustment is (tensor, index, amount). These favour the class "background", at index 1, and the end token.
         let background = config.cascadeWeights.indices.map { stage -> AdjustedWeights.Adjustment in
             ("roi_heads.box_predictor.\(stage).cls_score.bias", 1, 1.5)
         }

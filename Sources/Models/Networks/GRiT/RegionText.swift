@@ -6,7 +6,13 @@ import Tensor
 /// Region tokens see each other, a text token sees all regions' tokens and the text up to itself. Region tokens never
 /// see text, so their keys and values are computed once a region, and those of text once a token; under this mask the
 /// results are those of running the whole sequence again.
-/// Shapes: region features `[N, s, s, C]`.
+///
+/// Shapes: region features are `[N, s, s, C]` for N regions of s × s cells, and each cell becomes one token of width D. V is the
+/// size of the vocabulary. A layer's *memory* is the keys and values of some tokens side by side, of width 2 D. A *row* is one
+/// unfinished description (a beam) of one region, and A is the number of rows in a step.
+///
+/// On the CPU, `step` computes just those rows. A device such as a GPU runs recorded graphs of fixed shapes, so
+/// `describeOnDevice` always computes I = `regionsAtOnce` regions with K beams each.
 /// Source: Wu et al. 2022 (arXiv 2212.00280).
 struct RegionTextDecoder: Sendable {
     private let projection: Linear
@@ -16,6 +22,7 @@ struct RegionTextDecoder: Sendable {
     private let layers: [BERTCrossLayer]
     private let heads: Int
     private let output: Linear
+    /// For a device: the graph that computes the memories of the regions, and the graph of one decoding step.
     private let regionGraph = DeviceGraph(capacity: 1)
     private let stepGraph = DeviceGraph(capacity: 1)
 
@@ -37,7 +44,7 @@ struct RegionTextDecoder: Sendable {
                 inner: config.textInnerWidth, epsilon: 1e-12)
         }
         heads = config.textHeads
-        // The output layer is tied to the word embedding, whose name counts.
+        // The output layer shares its matrix with the word embedding, so the checkpoint's second copy is not read.
         scope("output").ignore("weight")
         output = Linear(
             weight: embedding.tokens, bias: try scope("output").tensor("bias", [config.vocabularySize]))
@@ -61,15 +68,19 @@ struct RegionTextDecoder: Sendable {
     private func describeOnDevice(_ features: Tensor, search: RegionTextSearch) throws
         -> [[RegionTextSearch.Hypothesis]]
     {
+        // One tensor `[I, s · s, 2 D]` for each layer. Padding fills the batch up to I regions; the search never asks for those.
         let regions = try regionGraph([features.padded(toEntries: Self.regionsAtOnce)]) { inputs in
             memories(of: projected(inputs[0])).map { $0.keptOnDevice() }
         }
+        // The begin token is given, so there is one step fewer than tokens. The device returns only a shortlist of tokens for
+        // each row, which must serve the first step (`beams` tokens) and the later ones (`candidatesPerBeam`).
         let sizes = DeviceDecoding.Sizes(
             beams: search.beams, steps: search.maximumTokens - 1,
             choices: max(search.beams, search.candidatesPerBeam), vocabulary: output.outputWidth)
         let decoding = DeviceDecoding(
             stepGraph, sizes, memories: regions, embed: embedding.callAsFunction, logits: recordedStep)
         return try search.run(items: features.shape[0]) { rows, length in
+            // After the first step, a token may not follow itself. The device must know that, because it normalises the scores.
             try decoding.step(
                 rows.map { row in
                     DeviceDecoding.Row(
@@ -79,19 +90,25 @@ struct RegionTextDecoder: Sendable {
         }
     }
 
+    /// One decoding step as a device's graph records it: from the embedded last tokens `[I, K, D]` to logits `[I, K, V]`.
     private func recordedStep(_ tokens: Tensor, _ context: DeviceDecoding.Context) -> Tensor {
+        // The bias is added to the attention scores. Its first part, `[I, 1, K, s · s]`, is zero, so every beam sees its whole
+        // region. Its second part, `[I, 1, K, steps · K]`, hides the text tokens that do not belong to the beam.
         let wholeRegion = Tensor(
             context.mask.shape.dropLast() + [context.memories[0].shape[1]], filledWith: 0)
         let bias = AttentionBias(.joined(wholeRegion, context.mask))
         var h = embeddingNorm(tokens)
         for (layer, region) in zip(layers, context.memories) {
+            // The keys are in the order of the bias: region tokens, earlier text tokens, and those of this step.
             let segments = [KeyValueSegment(region)] + context.text(adding: layer.attention.memory(h))
             h = layer.feedForward(layer.attention(h, segments: segments, bias: bias, heads: heads))
         }
         return output(h)
     }
 
-    /// Logits `[N, T, V]` after every token of a prefix that all regions share.
+    /// Logits `[N, T, V]` after each of the T tokens of a prefix that all regions share.
+    ///
+    /// - Parameter tokens: region tokens `[N, s · s, D]`.
     func logits(_ tokens: Tensor, prefix: [Int]) throws -> Tensor {
         let (cache, regions) = (RegionTextCache(regions: memories(of: tokens)), 0..<tokens.shape[0])
         let steps = try prefix.enumerated().map { position, token in
@@ -100,7 +117,7 @@ struct RegionTextDecoder: Sendable {
         return Tensor.joined(steps).reshaped([regions.count, prefix.count, output.outputWidth])
     }
 
-    /// Keys and values of region tokens, by layer.
+    /// From region tokens `[N, s · s, D]` to their keys and values, `[N, s · s, 2 D]` for each layer.
     private func memories(of tokens: Tensor) -> [Tensor] {
         var (h, kept) = (tokens, [Tensor]())
         for (index, layer) in layers.enumerated() {
@@ -127,15 +144,16 @@ struct RegionTextDecoder: Sendable {
     }
 }
 
-/// Keys and values that decoding has computed so far, where they were computed; beams share what they have in common.
+/// The keys and values that decoding on the CPU has computed so far. They are never copied when a beam branches: each row
+/// remembers which row it continued in every step, and attention reads them there.
 final class RegionTextCache {
-    /// Of region tokens, by layer: `[N, T, 2 D]`.
+    /// Of region tokens, by layer: `[N, s · s, 2 D]`.
     private let regions: [Tensor]
     /// Of text tokens, by layer and step: `[A, 2 D]`.
     private var steps: [[Tensor]]
     /// For every row of the latest step, its region and its row in every step so far.
     private var histories: [(item: Int, rows: [Int])] = []
-    /// Tokens of every open row.
+    /// The number of text tokens in each row of the latest step.
     private(set) var length = 0
 
     init(regions: [Tensor]) {
@@ -155,6 +173,7 @@ final class RegionTextCache {
 
     func append(_ keyValues: Tensor, layer: Int) { steps[layer].append(keyValues) }
 
+    /// What a row attends to: all tokens of its region, then its own text token from each step.
     func runs(row: Int, layer: Int) -> [KeyValueRun] {
         let (item, rows) = histories[row]
         let count = regions[layer].shape[1]
@@ -167,7 +186,7 @@ final class RegionTextCache {
 ///
 /// The K best first tokens start the beams. In every later step the token that a beam has just produced is ruled out,
 /// each open beam offers its best continuations, and the K best sums of log-probabilities go on; a beam that has
-/// produced the end token stays as it is. Items never influence each other.
+/// produced the end token stays as it is. An *item* is one thing to describe, such as a region. Items never influence each other.
 /// Source: Wu et al. 2022 (arXiv 2212.00280), GRiT's decoder.
 package struct RegionTextSearch: Sendable {
     /// A beam of one item that asks for the logits of its next token.
@@ -181,6 +200,7 @@ package struct RegionTextSearch: Sendable {
     /// A description: tokens from the begin token up to and including the first end token, if there is one.
     package struct Hypothesis: Sendable {
         package var tokens: [Int]
+        /// The sum of the log-probabilities of the generated tokens.
         package var sum: Double
         package var hasEnded: Bool
         /// Its row in the last step.
@@ -212,25 +232,26 @@ package struct RegionTextSearch: Sendable {
         -> [[Hypothesis]]
     {
         let start = Hypothesis(tokens: [beginToken], sum: 0, hasEnded: false, row: nil)
-        var found = [[Hypothesis]](repeating: [start], count: items)
+        var beamsByItem = [[Hypothesis]](repeating: [start], count: items)
         for length in 1..<maximumTokens {
             var rows: [Row] = []
             for item in 0..<items {
-                for beam in found[item].indices where !found[item][beam].hasEnded {
-                    let beginning = found[item][beam]
-                    rows.append(Row(item: item, parent: beginning.row, token: beginning.tokens.last!))
-                    found[item][beam].row = rows.count - 1
+                for beam in beamsByItem[item].indices where !beamsByItem[item][beam].hasEnded {
+                    let hypothesis = beamsByItem[item][beam]
+                    rows.append(Row(item: item, parent: hypothesis.row, token: hypothesis.tokens.last!))
+                    beamsByItem[item][beam].row = rows.count - 1
                 }
             }
             guard !rows.isEmpty else { break }
             let logits = try step(rows, length)
             for item in 0..<items {
-                found[item] = continued(found[item], logits: logits, isFirst: length == 1)
+                beamsByItem[item] = continued(beamsByItem[item], logits: logits, isFirst: length == 1)
             }
         }
-        return found
+        return beamsByItem
     }
 
+    /// Extends the unfinished beams of one item by a token, and returns the best beams. Ties keep their order.
     private func continued(_ beams: [Hypothesis], logits: some NextTokens, isFirst: Bool) -> [Hypothesis] {
         guard beams.contains(where: { !$0.hasEnded }) else { return beams }
         var candidates: [Hypothesis] = []
@@ -243,6 +264,8 @@ package struct RegionTextSearch: Sendable {
             // A token may not follow itself.
             let previous = isFirst ? nil : beam.tokens.last
             let (highest, logSum) = logits.logSum(ofRow: row, without: previous)
+            // `bestTokens` scores a token as logit − highest − normalizer + start, in Float. The zeros make it return the plain
+            // logits. They become log-probabilities below, where the subtraction is done in Double.
             let choices = logits.bestTokens(
                 count, ofRow: row, without: previous, highest: 0, normalizer: 0, start: 0)
             for choice in choices {

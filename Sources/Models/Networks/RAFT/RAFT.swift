@@ -152,10 +152,14 @@ package struct RAFT: Network {
         return RAFTFlow(coarse: outputs[0], fine: outputs[1])
     }
 
+    /// Correlates every cell of `first` with every cell of `second`, both `[B, H/n, W/n, D]`. Starting from zero flow, each
+    /// iteration looks up the correlations around the cells that the flow points to, updates the recurrent state, and corrects
+    /// the flow.
     private func iterated(
         from first: Tensor, _ context: RAFTContext, to second: Tensor, iterations: Int, trace: Trace?
     ) -> RAFTFlow {
         let pairs = first.shape[0]
+        // Small pairs are computed one on each thread, instead of dividing each operation among the threads.
         if trace == nil && pairs > 1 && runsPairsSideBySide(at: first) {
             let flows = Parallel.map(pairs, lanes: Compute.current.threads) { pair in
                 let one = pair..<pair + 1
@@ -203,10 +207,12 @@ package struct RAFT: Network {
         features.shape[1] * features.shape[2] * config.hiddenWidth * config.hiddenWidth < 1 << 21
     }
 
+    /// Enlarges the flow to the size of the frames. `mask` has the weights with which each pixel mixes the neighbouring cells.
     private func upsampled(_ flow: Tensor, mask: Tensor) -> Tensor {
         flow.upsampledConvexly(by: config.downsampling, mask: mask)
     }
 
+    /// From 0…255 to −1…1.
     private static func normalised(_ frames: Tensor) -> Tensor { frames.divided(by: 127.5, plus: -1) }
 
     private func check(_ frames: Tensor) throws {
@@ -219,7 +225,7 @@ package struct RAFT: Network {
                 + "(\(config.correlationLevels) correlation levels need them), 3 channels")
     }
 
-    /// Counters of training steps.
+    /// Whether a tensor of the checkpoint may go unused: the counters of training steps.
     package static func isOptional(_ tensor: String) -> Bool { tensor.hasSuffix("num_batches_tracked") }
 
     /// Pads frames `[B, H, W, 3]` to supported sides by repeating border pixels.

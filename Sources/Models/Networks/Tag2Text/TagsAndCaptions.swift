@@ -1,6 +1,12 @@
 import Checkpoints
 import Tensor
 
+// The text side of Tag2Text, which captions an image in three steps. `TagHead` finds which tags, such as "dog", the image has.
+// `TagEncoder` reads those tags together with the image. `CaptionDecoder` writes the caption from the result.
+//
+// A layer's *memory* is the keys and values of the tokens that it attends to. D is the width of text tokens, W that of image
+// tokens, K the number of tags and V the size of the vocabulary. A *row* of the decoder is one unfinished caption (a beam).
+
 extension Tag2TextConfig {
     /// A layer that attends to tokens of width `source` and then feeds forward.
     func crossLayer(_ scope: WeightScope, source: Int) throws -> BERTCrossLayer {
@@ -79,6 +85,7 @@ struct TagHead: Sendable {
                     queries: index == 0 ? queries : nil)
                 h = layer.feedForward(h)
             }
+            // Only a trace needs the hidden states `[1, K, D]`. Otherwise they are reduced to logits at once.
             return trace == nil ? logits(h) : h
         }
         guard let trace else { return .stacked(hidden) }
@@ -166,6 +173,7 @@ struct CaptionDecoder: Sendable {
         (heads, width) = (config.heads, config.hiddenSize)
         let (vocabulary, epsilon) = (config.vocabularySize, Float(config.layerNormEpsilon))
         let last = scope("cls")("predictions")("decoder")
+        // The embedding and the output layer share one table `[V, D]`.
         let table =
             last.has("token_ids")
             ? try last.vocabularyTable(network: Tag2Text.name, vocabulary: vocabulary, width: width)
@@ -196,10 +204,13 @@ struct CaptionDecoder: Sendable {
         let state = begin(states, capacity: search.maxLength)
         return try search.run(prompts: Array(repeating: prompt, count: count)) { step in
             state.select(rows: step.parents, images: step.searches)
+            // Only the tokens that the caches lack are computed: the whole prompt at first, and then one in each step.
             return try last(step.sequences.map { Array($0[state.count...]) }, state)
         }
     }
 
+    /// The same on a device such as a GPU. Its graphs have fixed shapes, so the states are padded to `captionsAtOnce` entries,
+    /// and every step takes exactly one token for each row.
     private func writeOnDevice(_ states: Tensor, _ prompt: [Int32], _ search: BeamSearch) throws
         -> [BeamSearch.Result]
     {
@@ -223,6 +234,7 @@ struct CaptionDecoder: Sendable {
             hasBegun = true
             return try decoding.step(rows)
         }
+        // The prompt is fed in token by token, with one row for each image. Its last token is the search's first step.
         for token in prompt.dropLast() {
             _ = try advance(Array(repeating: token, count: imageOfRow.count), parents: imageOfRow)
         }
@@ -231,6 +243,7 @@ struct CaptionDecoder: Sendable {
         }
     }
 
+    /// One step as a device's graph records it: from embedded tokens `[images, beams, D]` to logits `[images, beams, V]`.
     private func recordedStep(_ tokens: Tensor, _ context: DeviceDecoding.Context) -> Tensor {
         var h = tokens
         for (layer, memory) in zip(layers, context.memories) {
@@ -283,6 +296,7 @@ final class CaptionState {
 
     init(memories: [Tensor], caches: [KeyValueCache]) { (self.memories, self.caches) = (memories, caches) }
 
+    /// The number of tokens that each row has so far.
     var count: Int { caches.first?.count ?? 0 }
 
     /// Row r becomes what row `rows[r]` was, and of the images those numbered `images` stay.
