@@ -7,6 +7,10 @@ import Tensor
 /// shapes of the network's layers in forward order. The last layer may also come first, because some classes define
 /// their classifier first. The vectors of a layer are those of the largest submodule around its weight that contains no
 /// other weight. Tensors that do not fit are reported by name.
+///
+/// Here a *weight* is a tensor with two or more axes, and a *vector* one with fewer, such as a bias or the mean of a batch
+/// normalisation. For example, if `block.conv.weight` is the only weight under `block`, then `block.bn.bias` belongs to its
+/// layer.
 package struct StructuralBinding: Sendable {
     let network: String
     let layers: [LayerOutline]
@@ -20,7 +24,7 @@ package struct StructuralBinding: Sendable {
         (self.network, self.layers, self.extras, self.source) = (network, layers, extras, source)
     }
 
-    private struct Part: CustomStringConvertible {
+    private struct FileTensor: CustomStringConvertible {
         let name: String
         let path: [Substring]
         let shape: [Int]
@@ -35,16 +39,17 @@ package struct StructuralBinding: Sendable {
     /// - Throws: `CheckpointError.mismatch` naming every tensor that does not fit.
     package func renamed() throws -> RenamedWeights {
         var places: [String: RenamedWeights.Place] = [:]
-        var parts = source.outline.map { Part(name: $0, path: $0.split(separator: "."), shape: $1) }
-        for part in parts {
-            guard let extra = extra(part.shape) else { continue }
-            guard places.updateValue(.tensor(part.name), forKey: extra) == nil else {
-                throw mismatch(unknown: ["\(part), a second \(extra)"])
+        var tensors = source.outline.map { FileTensor(name: $0, path: $0.split(separator: "."), shape: $1) }
+        // The extras are recognised by their shapes alone, and take no part in the matching by order.
+        for tensor in tensors {
+            guard let extra = extra(tensor.shape) else { continue }
+            guard places.updateValue(.tensor(tensor.name), forKey: extra) == nil else {
+                throw mismatch(unknown: ["\(tensor), a second \(extra)"])
             }
         }
-        parts.removeAll { extra($0.shape) != nil }
-        let weights = parts.filter { $0.shape.count > 1 }
-        let vectors = parts.filter { $0.shape.count <= 1 }
+        tensors.removeAll { extra($0.shape) != nil }
+        let weights = tensors.filter { $0.shape.count > 1 }
+        let vectors = tensors.filter { $0.shape.count <= 1 }
         var unused: Set<String> = []
         for (layer, weight) in try matched(weights) {
             places[layer.name] = .tensor(weight.name)
@@ -56,14 +61,14 @@ package struct StructuralBinding: Sendable {
             }
             let scope = weight.path.prefix(depth ?? weight.path.count - 1)
             let near = vectors.filter { $0.path.starts(with: scope) }
-            let placeholder = try unusedNormalisation(among: near, of: layer, weight)
-            unused.formUnion(placeholder)
-            try attach(near.filter { !placeholder.contains($0.name) }, to: layer, weight, &places)
+            let unusedVectors = try unusedNormalisation(among: near, of: layer, weight)
+            unused.formUnion(unusedVectors)
+            try attach(near.filter { !unusedVectors.contains($0.name) }, to: layer, weight, &places)
         }
-        // Constants for the three channels of an image may stand beside the network.
+        // Any other vector is an error, unless it has at most three elements: a file may hold constants for an image's channels.
         let bound = Set(places.values).union(unused.map(RenamedWeights.Place.tensor))
-        let rest = vectors.filter { !bound.contains(.tensor($0.name)) && $0.shape.reduce(1, *) > 3 }
-        guard rest.isEmpty else { throw mismatch(unknown: rest.map(\.description)) }
+        let unexplained = vectors.filter { !bound.contains(.tensor($0.name)) && $0.shape.reduce(1, *) > 3 }
+        guard unexplained.isEmpty else { throw mismatch(unknown: unexplained.map(\.description)) }
         return RenamedWeights(
             source, places: places, note: "\(layers.count) layers bound by structure, names unverified")
     }
@@ -73,7 +78,8 @@ package struct StructuralBinding: Sendable {
     }
 
     /// Layers and their weights, by order.
-    private func matched(_ weights: [Part]) throws -> [(LayerOutline, Part)] {
+    private func matched(_ weights: [FileTensor]) throws -> [(LayerOutline, FileTensor)] {
+        /// The number of leading layers whose shapes fit.
         func agreement(_ order: [LayerOutline]) -> Int {
             zip(order, weights).prefix { $0.shape == $1.shape }.count
         }
@@ -94,7 +100,8 @@ package struct StructuralBinding: Sendable {
     /// calls. That has its initial values, with which it would change nothing.
     ///
     /// - Returns: the names of its vectors.
-    private func unusedNormalisation(among near: [Part], of layer: LayerOutline, _ weight: Part) throws
+    private func unusedNormalisation(among near: [FileTensor], of layer: LayerOutline, _ weight: FileTensor)
+        throws
         -> [String]
     {
         let others = near.filter { $0.path.dropLast() != weight.path.dropLast() }
@@ -103,12 +110,14 @@ package struct StructuralBinding: Sendable {
             let initial: Float = vector.role == .weight || vector.role == .variance ? 1 : 0
             return try source.tensor(vector.name, shape: vector.shape).values.allSatisfy { $0 == initial }
         }
+        // An official file is known to be the right one, so its values need not prove that the normalisation is unused.
         return isUntrained || source.identity.provenance == .official ? others.map(\.name) : []
     }
 
     /// Finds the vectors of a layer among those near its weight.
     private func attach(
-        _ near: [Part], to layer: LayerOutline, _ weight: Part, _ places: inout [String: RenamedWeights.Place]
+        _ near: [FileTensor], to layer: LayerOutline, _ weight: FileTensor,
+        _ places: inout [String: RenamedWeights.Place]
     ) throws {
         for (role, name) in layer.vectors.sorted(by: { $0.value < $1.value }) {
             let found = near.filter { $0.role == role }

@@ -11,7 +11,8 @@ import Hashing
 /// its final name. A different file that has this name is renamed and kept.
 ///
 /// An *edition* is another file with the same weights, for example in another format. A *component* is one file of a model
-/// that consists of a folder.
+/// that consists of a folder. The hub's cache keeps the bytes of a file as a *blob* under its ETag, and links to it from a
+/// *snapshot*, which is a folder for one commit. The registry of official files *pins* the commit that a model is taken from.
 package struct WeightFetcher {
     let locator: WeightLocator
     let settings: DownloadSettings
@@ -90,6 +91,7 @@ package struct WeightFetcher {
             }
             if let last = attempts.last { report(.failed(last)) }
         }
+        // If the only source has sent a wrong file, that error says more than a list of one attempt.
         if let firstContentError, attempts.count == 1 { throw firstContentError }
         throw DownloadError.unavailable(
             id: file.id, attempts: attempts, advice: advice(file, after: attempts))
@@ -166,7 +168,10 @@ extension WeightFetcher {
         var contents = Contents.file
     }
 
+    /// The sources in the order in which they are tried: the user's mirrors, then each published file followed by its own
+    /// mirrors.
     func sources(_ file: OfficialFile) -> [Source] {
+        // If the weights can come in several files, it is unknown which of them a mirror has, so its size cannot be expected.
         let hasOneForm = file.editions.isEmpty && file.otherNames.isEmpty && file.values == nil
         let mirrors = settings.mirrors.map {
             Source(
@@ -289,6 +294,8 @@ extension WeightFetcher {
         do {
             metadata = try self.metadata(at: url)
         } catch is PlainServer where file.sha256 != nil {
+            // The server only serves plain files, without commits or ETags. That is enough if the hash is known to check the
+            // file.
             return try fetchWeb(file, url, holding: .file, again: again)
         } catch let server as PlainServer {
             throw TransferFailure(
@@ -332,6 +339,7 @@ extension WeightFetcher {
                 return FetchedFile(id: file.id, path: try place.finish(), wasPresent: true, size: size)
             }
         }
+        // `download` receives the bytes, and `partial` becomes the weight file. They are the same unless an archive is unpacked.
         let download = try lock.partial(of: place.path + (isPacked ? ".zip" : ""))
         try ResumableDownload(source, into: download, by: self).run()
         let partial = isPacked ? try FileSystem.writing { try PartialFile(for: place.path) } : download
