@@ -2,6 +2,9 @@ import Files
 import Statistics
 
 /// Joins several runs over the same samples into the content of one report.
+///
+/// A variant is a model with its settings, and a column is one variant's values in one metric. `names(of:areScoredAlike:)` first
+/// gives different variants different names. `joined(_:)` then merges the runs, and takes variants with the same name to be one.
 extension ReportContent {
     /// A variant of one of several runs.
     package struct RunVariant {
@@ -35,6 +38,7 @@ extension ReportContent {
         }
         var names = rows.map(\.variant.id)
         func indices(_ name: String) -> [Int] { names.indices.filter { names[$0] == name } }
+        /// Whether the variants of this name have different videos, or different scores for the same videos.
         func areDifferent(_ name: String) -> Bool {
             let indices = indices(name)
             return Set(indices.compactMap { rows[$0].variant.contents }).count > 1
@@ -46,30 +50,43 @@ extension ReportContent {
             for index in indices(unnamed) { names[index] = folders[index].last ?? unnamed }
         }
         for name in Set(names).sorted() where areDifferent(name) {
-            let indices = indices(name)
-            let uniqueSuffixLength = (1...max(1, indices.map { folders[$0].count }.max() ?? 1)).first {
-                length in
-                Set(indices.map { folders[$0].suffix(length) }).count == indices.count
-            }
-            let needsStore = Set(indices.map { rows[$0].run }).count < indices.count
-            let haveOneStore = Set(indices.map { rows[$0].store }).count == 1
-            for index in indices {
-                // A model has one row, whatever runs its test sets have.
-                if uniqueSuffixLength == nil, haveOneStore, let experiment = rows[index].experiment {
-                    names[index] = "\(name) (\(rows[index].store.fileName)@\(experiment))"
-                    continue
-                }
-                // Two runs over the same folder differ in what it held, or in how it was scored.
-                if uniqueSuffixLength == nil, needsStore {
-                    names[index] = "\(folders[index].last ?? name) (\(rows[index].store):\(rows[index].run))"
-                    continue
-                }
-                let run = uniqueSuffixLength == nil ? ["run \(rows[index].run)"] : []
-                let folder = (folders[index].suffix(uniqueSuffixLength ?? 1) + run).joined(separator: "-")
-                names[index] = folders[index].last == name ? folder : "\(name) (\(folder))"
-            }
+            let clashing = indices(name)
+            let distinct = distinctNames(
+                for: name, clashing.map { rows[$0] }, folders: clashing.map { folders[$0] })
+            for (index, distinctName) in zip(clashing, distinct) { names[index] = distinctName }
         }
         return names
+    }
+
+    /// Returns a name for each of several different variants that are all called `name`.
+    ///
+    /// - Parameter folders: the path components of each variant's folder.
+    private static func distinctNames(for name: String, _ rows: [RunVariant], folders: [[String]]) -> [String]
+    {
+        // The fewest trailing path components that tell all folders apart; nil if some folders are equal.
+        let longestPath = max(1, folders.map(\.count).max() ?? 1)
+        let uniqueSuffixLength = (1...longestPath).first { length in
+            Set(folders.map { $0.suffix(length) }).count == folders.count
+        }
+        let haveOneStore = Set(rows.map(\.store)).count == 1
+        let haveEqualRunNumbers = Set(rows.map(\.run)).count < rows.count
+
+        return zip(rows, folders).map { row, folder in
+            func named(after parts: [String]) -> String {
+                let label = parts.joined(separator: "-")
+                return folder.last == name ? label : "\(name) (\(label))"
+            }
+            if let uniqueSuffixLength { return named(after: Array(folder.suffix(uniqueSuffixLength))) }
+
+            // Two runs over the same folder differ in what it held, or in how it was scored. In a sweep, the number of the
+            // experiment tells them apart, so that a model has the same name in the runs of all its test sets.
+            if haveOneStore, let experiment = row.experiment {
+                return "\(name) (\(row.store.fileName)@\(experiment))"
+            }
+            // Runs of different databases can have the same number, and then need the database in their names.
+            if haveEqualRunNumbers { return "\(folder.last ?? name) (\(row.store):\(row.run))" }
+            return named(after: Array(folder.suffix(1)) + ["run \(row.run)"])
+        }
     }
 
     /// Joins several runs over the same samples into one report, with all their variants and metrics.
@@ -85,6 +102,7 @@ extension ReportContent {
             })
         else { return nil }
         if contents.count > 1 { try joined.take(contents) }
+        // The number of joined values in each column. A column is removed when the first run with values in it is reached.
         var unattributedCounts = joined.valueCounts
         joined.sources = contents.flatMap { content in
             let valueCounts = content.valueCounts
@@ -133,24 +151,7 @@ extension ReportContent {
         variants = contents.flatMap(\.variants).grouped(by: \.id).map { sameID in
             sameID.first { $0.contents != nil } ?? sameID[0]
         }
-        // A score with a value replaces one without, whichever run has it.
-        var indicesByAddress = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.address, $0) })
-        for score in contents.dropFirst().lazy.flatMap(\.scores) {
-            if let known = indicesByAddress[score.address] {
-                if scores[known].value == nil, score.value != nil { scores[known] = score }
-            } else {
-                indicesByAddress[score.address] = scores.count
-                scores.append(score)
-            }
-        }
-        let scored = Set(scores.lazy.filter { $0.value != nil }.map(\.address))
-        failures = contents.flatMap(\.failures).uniqued().filter {
-            !scored.contains(ScoreAddress(video: $0.video, metric: $0.stage))
-        }
-        setValues = contents.flatMap { $0.setValues.map($0.withReference) }.uniqued {
-            [$0.variantID, $0.metric]
-        }
-        setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.variantID, $0.metric) == nil }
+        takeScores(of: contents)
         costs = contents.flatMap(\.costs).uniqued(by: \.variantID)
         curves = contents.flatMap(\.curves).uniqued { ScoreAddress(video: $0.video, metric: $0.id) }
         timelines = Self.joinedTimelines(of: contents)
@@ -179,7 +180,35 @@ extension ReportContent {
         stopping?.pairs = []
         published = PublishedResults.bundled.selecting(
             contents.flatMap { $0.published?.tables.map(\.id) ?? [] })
+        // Runs that stop early are never shown beside published numbers.
         if stopping != nil { published = nil }
+        takeProvenance(of: contents)
+    }
+
+    /// Merges the scores and the values of distribution metrics. A failure is dropped if another run has the missing value.
+    private mutating func takeScores(of contents: [ReportContent]) {
+        // A score with a value replaces one without, whichever run has it.
+        var indicesByAddress = Dictionary(uniqueKeysWithValues: scores.enumerated().map { ($1.address, $0) })
+        for score in contents.dropFirst().lazy.flatMap(\.scores) {
+            if let known = indicesByAddress[score.address] {
+                if scores[known].value == nil, score.value != nil { scores[known] = score }
+            } else {
+                indicesByAddress[score.address] = scores.count
+                scores.append(score)
+            }
+        }
+        let scored = Set(scores.lazy.filter { $0.value != nil }.map(\.address))
+        failures = contents.flatMap(\.failures).uniqued().filter {
+            !scored.contains(ScoreAddress(video: $0.video, metric: $0.stage))
+        }
+        setValues = contents.flatMap { $0.setValues.map($0.withReference) }.uniqued {
+            [$0.variantID, $0.metric]
+        }
+        setGaps = contents.flatMap(\.setGaps).uniqued().filter { set($0.variantID, $0.metric) == nil }
+    }
+
+    /// Lists the weights, machines and commands of all runs. The joined report has no run or experiment of its own.
+    private mutating func takeProvenance(of contents: [ReportContent]) {
         provenance.weights = contents.flatMap(\.provenance.weights).uniqued()
         let checks = contents.flatMap { $0.provenance.weightChecks ?? [] }.uniqued()
         provenance.weightChecks = checks.isEmpty ? nil : checks
@@ -233,7 +262,8 @@ extension ReportContent {
         return content
     }
 
-    /// Removes the added default metrics that the runs computed differently, and notes that.
+    /// Removes those of `addedDefaults` that the runs computed differently, and notes that. The user has not asked for these
+    /// metrics, so they must not make joining fail.
     private static func withoutConflictingDefaults(_ contents: [ReportContent]) -> [ReportContent] {
         guard contents.count > 1 else { return contents }
         let conflicting = conflicts(among: contents)
@@ -249,6 +279,7 @@ extension ReportContent {
 
     /// Returns, by metric id, a difference that makes the metric's values in two runs different quantities.
     private static func conflicts(among contents: [ReportContent]) -> [String: ConditionDifference] {
+        // Only the conditions are compared, such as weights and references, so the columns need no scores.
         let columns = contents.flatMap { content in
             content.computedMetrics.map { metric in
                 let variantID = content.setValues.first { $0.metric == metric.id }?.variantID

@@ -8,6 +8,10 @@ import Statistics
 ///
 /// If ranked variants lack samples, all ranked variants are averaged over the samples that they share (`CommonSamples`). A
 /// variant that is not ranked is averaged over all its samples.
+///
+/// Intervals treat the videos of one sample as a single *cluster*, because its seeds are not independent. Related samples, such
+/// as clips of one source video, form one cluster together. A *confound* is a difference other than quality, such as the frame
+/// rate, that could explain a result.
 public struct Aggregates: Sendable {
     /// The means, sorted by variant and metric. The mean over all videos comes first, then the categories in the test set's
     /// order. Groups without a value are omitted.
@@ -75,11 +79,11 @@ public struct Aggregates: Sendable {
                     }
                     continue
                 }
-                let groups: [(String?, Int)] =
+                let sampleCounts: [(category: String?, samples: Int)] =
                     [(nil, content.testSet.samples)]
                     + content.testSet.categories.map { ($0.name, $0.samples) }
-                all += groups.compactMap { name, samples in
-                    group(variant.id, metric, name, expected: samples * max(1, variant.seeds.count))
+                all += sampleCounts.compactMap { category, samples in
+                    group(variant.id, metric, category, expected: samples * max(1, variant.seeds.count))
                 }
             }
         }
@@ -102,7 +106,7 @@ public struct Aggregates: Sendable {
             Aggregate(
                 variantID: variantID, metric: metric.id, category: category, expectedVideos: expected,
                 samples: Self.clusters(of: scores).count, summary: summary,
-                interval: category == nil ? interval(metric, groups(of: scores)) : nil,
+                interval: category == nil ? interval(metric, independentUnits(of: scores)) : nil,
                 termWeightedMean: Self.termWeightedMean(scores))
         }
     }
@@ -110,7 +114,7 @@ public struct Aggregates: Sendable {
     /// Computes the interval for one category, or all videos (nil). Most reports need only a few of them.
     package func interval(variantID: String, metric: MetricInfo, category: String?) -> Interval? {
         guard let category else { return group(variantID: variantID, metric: metric.id)?.interval }
-        return interval(metric, groups(of: compared(variantID, metric.id, category: category)))
+        return interval(metric, independentUnits(of: compared(variantID, metric.id, category: category)))
     }
 
     /// Returns the reason why the value for all videos has no interval, or nil if it has one or if there is no value.
@@ -125,7 +129,7 @@ public struct Aggregates: Sendable {
     ///
     /// Formula: √(S/(S−1) · Σ_s (Σ_i (x_si − m))²) / N. With one video a sample it is the standard deviation over √N.
     package func standardError(variantID: String, metric: String) -> Double? {
-        let clusters = groups(of: compared(variantID, metric))
+        let clusters = independentUnits(of: compared(variantID, metric))
         return ClusteredMean(clusters.map { $0.compactMap(\.value) })?.standardError
     }
 
@@ -190,7 +194,7 @@ public struct Aggregates: Sendable {
         return category.map { (categories[key]?[$0] ?? []).map { all[$0] } } ?? all
     }
 
-    /// The group with this variant, metric and category (nil for all videos), if it has a value.
+    /// The mean of a variant in a metric and category (nil for all videos), or nil if no video has a value.
     package func group(variantID: String, metric: String, category: String? = nil) -> Aggregate? {
         byKey[Key(variantID: variantID, metric: metric, category: category)]
     }
@@ -199,6 +203,7 @@ public struct Aggregates: Sendable {
         guard metric.isRate == true else {
             return bootstrap.interval(ofMean: clusters.map { $0.compactMap(\.value) })?.clamped(to: metric)
         }
+        // A rate is successes over trials. Each video stores its own rate, and its number of trials as `terms`.
         let counts = clusters.map { scores in
             scores.reduce(into: (successes: 0, trials: 0)) { count, score in
                 let trials = score.terms ?? 1
@@ -219,7 +224,7 @@ public struct Aggregates: Sendable {
     }
 
     /// The scores of each independent unit: a group of samples, or a sample that is in none.
-    private func groups(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
+    private func independentUnits(of scores: [ReportContent.Score]) -> [[ReportContent.Score]] {
         guard !sampleGroups.isEmpty else { return Self.clusters(of: scores) }
         return scores.grouped { sampleGroups[$0.video.sample] ?? $0.video.sample }
     }

@@ -148,7 +148,7 @@ package struct Assessment: Sendable, Codable, Equatable {
         var other = self
         other.mean = baselineMean
         other.baselineMean = mean
-        other.difference = 0 - difference
+        other.difference = 0 - difference  // Unlike negation, this does not turn 0 into −0.
         other.interval = interval?.negated
         other.jointInterval = jointInterval?.negated
         other.kernel = kernel?.reversed
@@ -184,6 +184,8 @@ package struct Assessment: Sendable, Codable, Equatable {
         if pageVerdict != nil { pageVerdict = verdict }
     }
 
+    /// The p value decides whether there is a difference, and the interval whether it is within the margin. An interval that must
+    /// not be relied on is dropped first, which leaves the verdict to the test.
     private func verdict(margin: Double) -> Verdict {
         var test = Verdict.Test.notPossible
         if notTested == nil, let adjustedPValue {
@@ -191,7 +193,8 @@ package struct Assessment: Sendable, Codable, Equatable {
         }
         var interval = interval
         if let jointInterval {
-            interval = max(-jointInterval.lower, jointInterval.upper) <= margin ? jointInterval : nil
+            let showsEquivalence = max(-jointInterval.lower, jointInterval.upper) <= margin
+            interval = showsEquivalence ? jointInterval : nil
         }
         if let kernel {
             if test == .significant, kernel.contradicts(difference) { test = .notSignificant }
@@ -208,8 +211,9 @@ package struct Assessment: Sendable, Codable, Equatable {
 
     /// Applies Holm's correction to a family of tests, such as those of single categories, which `Evidence` does not cover.
     static func corrected(_ family: [Assessment]) -> [Assessment] {
-        var adjusted = Holm.adjusted(family.filter { $0.method != .confidenceSequence }.compactMap(\.pValue))[
-            ...]
+        let pValues = family.filter { $0.method != .confidenceSequence }.compactMap(\.pValue)
+        // A queue in the order of `family`, from which each test with a p value takes the next.
+        var adjusted = Holm.adjusted(pValues)[...]
         let tests = max(1, adjusted.count)
         let needed = Shortfall.fewestSamples(tests: tests)
         return family.map { assessment in
@@ -332,6 +336,7 @@ extension Assessment {
         self.method = .jackknife
         margin = method.margin.width(baseline: other.value)
         notTested = Shortfall(sets: [set, other], samples: samples)
+        // A block value is the metric without one block of videos. The jackknife estimates the error from how these vary.
         if set.blocks.count == other.blocks.count,
             let jackknife = PairedJackknife(zip(set.blocks, other.blocks).map { ($0, $1) })
         {
@@ -345,6 +350,7 @@ extension Assessment {
                 level: method.bootstrap.level)
         }
 
+        // A test of per-sample scores, where both sets have them, replaces the kernel test above.
         if let scored = KernelTest(set.sampleScores, against: other.sampleScores, method) {
             kernel = scored
         } else if set.hasRelatedSamples || other.hasRelatedSamples, notTested?.reason != .smallSet {

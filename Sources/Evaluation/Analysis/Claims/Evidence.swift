@@ -11,6 +11,10 @@ import Synchronization
 /// `test(_:in:)` then judges one contrast in one metric. It takes the result from the joint test or, if the metric is not part
 /// of that, runs a separate one. Finally it withholds the verdict if a confound, such as another frame rate, can explain the
 /// result.
+///
+/// A distribution metric, such as FVD, has one value for a whole set of videos. Some also have `SampleScores`, a substitute score
+/// for each sample, with which they join the joint test. A metric is *sequential* if the run stops as soon as its comparisons are
+/// decided. The comparisons that the stopping rule waits for are called *awaited*.
 package final class Evidence: Sendable {
     /// The kinds of test. The kinds that occur in a report divide its error rate in proportion to their weights.
     package enum Part {
@@ -40,7 +44,9 @@ package final class Evidence: Sendable {
     private let content: ReportContent
     /// The means, with no value marked as disputed yet. Disputes follow from these tests.
     let aggregates: Aggregates
+    /// The variants that are tested, which excludes real videos and controls.
     private let variants: [Variant]
+    /// The index of each of `variants`, by id.
     private let positions: [String: Int]
     private let rows: VideoRows
     private let maxT: MaxTTest
@@ -76,6 +82,7 @@ package final class Evidence: Sendable {
     init(_ content: ReportContent, _ design: Design, _ aggregates: Aggregates) {
         let variants = content.variants.filter(\.competes)
         let positions = Dictionary(uniqueKeysWithValues: zip(variants.map(\.id), 0...))
+        // Sort the metrics by their kind of test. A metric needs values of at least two variants.
         let testable = content.metrics.filter { metric in
             variants.count { aggregates.group(variantID: $0.id, metric: metric.id) != nil } > 1
                 && !content.hasSmallSets(in: metric)
@@ -83,10 +90,10 @@ package final class Evidence: Sendable {
         let distributionMetricIDs = Set(content.setValues.map(\.metric))
         let fixedSizeMetrics = testable.filter { !content.isSequential($0.id) }
         let perVideoMetrics = fixedSizeMetrics.filter { !distributionMetricIDs.contains($0.id) }
-        let scoredSets = fixedSizeMetrics.filter { metric in
+        let metricsWithSampleScores = fixedSizeMetrics.filter { metric in
             variants.count { aggregates.set($0.id, metric.id)?.sampleScores != nil } > 1
         }
-        let jointMetrics = perVideoMetrics + scoredSets
+        let jointMetrics = perVideoMetrics + metricsWithSampleScores
         let awaited = Self.testKeys(of: content.stopping)
 
         // A run that stops early needs its share before all metrics have values.
@@ -94,6 +101,7 @@ package final class Evidence: Sendable {
 
         let compoundContrasts = design.compoundContrasts
         let pairCount = variants.count * (variants.count - 1) / 2
+        // The number of tests of each kind. The joint test counts as one, and so do all categories together.
         let counts: [Part: Int] = [
             .scores: min(1, jointMetrics.count),
             .categories: content.testSet.categories.count > 1 ? min(1, perVideoMetrics.count) : 0,
@@ -102,12 +110,18 @@ package final class Evidence: Sendable {
             .awaited: awaited.count,
             .sequential: sequential * pairCount - awaited.count,
         ].filter { $0.value > 0 }
-        let total = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.testSetCount)
-        shares = Dictionary(uniqueKeysWithValues: counts.map { ($0, $0.weight / total / Double($1)) })
+        // Sorting makes the rounding of the sum independent of the dictionary's order.
+        let totalWeight = counts.keys.map(\.weight).sorted().reduce(0, +) * Double(content.testSetCount)
+        shares = Dictionary(
+            uniqueKeysWithValues: counts.map { part, testCount in
+                (part, part.weight / totalWeight / Double(testCount))
+            })
 
-        let intervalCount = content.testSetCount * scoredSets.count * (pairCount + compoundContrasts.count)
+        let intervalCount =
+            content.testSetCount * metricsWithSampleScores.count * (pairCount + compoundContrasts.count)
         equivalenceShare = Part.distributions.weight / Double(max(1, intervalCount))
 
+        // The joint test has a table for each metric, with a column for each variant and a row for each sample and seed.
         let scores = jointMetrics.map { metric in
             variants.map {
                 aggregates.set($0.id, metric.id)?.sampleScores?.scores ?? aggregates.all($0.id, metric.id)
@@ -116,8 +130,10 @@ package final class Evidence: Sendable {
         let rows = VideoRows(scores.flatMap(\.self), groups: content.sampleGroups)
         let contrasts = compoundContrasts.map { MaxTTest.Contrast($0, positions) }
         maxT = MaxTTest(
-            zip(jointMetrics, scores).map {
-                .init(columns: $1.map(rows.values), contrasts: contrasts, isRate: $0.isRate == true)
+            zip(jointMetrics, scores).map { metric, scoresByVariant in
+                .init(
+                    columns: scoresByVariant.map(rows.values), contrasts: contrasts,
+                    isRate: metric.isRate == true)
             },
             clusters: rows.clusters, level: Comparison.level * shares[.scores, default: 1])
 
@@ -238,9 +254,11 @@ package final class Evidence: Sendable {
         )
         guard let statistic = aggregates.set(ids[0], metric.id)?.sampleScores?.statistic else { return test }
 
+        // It is a distribution metric. Its verdict comes from the test of its sample scores, and its interval from its own
+        // values.
         let kernel = KernelTest(outcome, of: statistic, samples: test.samples ?? 0, share: method.share)
         let pair = columns(of: contrast, in: metric)
-        // The scores have been tested already.
+        // Without the sample scores, `assessment` does not test them a second time.
         var values = pair.model
         values.set?.sampleScores = nil
         let assessment = ColumnPair(values, pair.baseline).assessment(method)
@@ -292,6 +310,8 @@ package final class Evidence: Sendable {
         -> Assessment.Method
     {
         var method = Assessment.Method(metric, content.margins, ClusterBootstrap())
+        // A sequential test divides its share by its number of comparisons. `shares` is per test already, so that is cancelled
+        // here.
         method.share = share(of: contrast, in: metric) * Double(sequence?.comparisons ?? 1)
         return method
     }
@@ -320,7 +340,9 @@ package final class Evidence: Sendable {
 /// Numbers the videos of a report for the joint test: one row for each sample and seed. The rows of a sample, or of a group of
 /// related samples, form one cluster.
 private struct VideoRows {
+    /// The number of each row's cluster.
     private(set) var clusters: [Int] = []
+    /// For each row, a number that only the rows of its sample have.
     private var sampleOfRow: [Int] = []
     /// The row index, by sample and seed.
     private var rows: [String: [UInt64?: Int]] = [:]
@@ -359,6 +381,7 @@ private struct VideoRows {
 
     func rows(of samples: Set<String>) -> Set<Int> { Set(samples.compactMap { rows[$0] }.flatMap(\.values)) }
 
+    /// The number of different samples in some rows.
     func samples(in some: [Int]) -> Int {
         some.count == clusters.count ? rows.count : Set(some.map { sampleOfRow[$0] }).count
     }

@@ -2,6 +2,11 @@ import Statistics
 
 /// Compares two runs of one test set video by video, on the same samples and seeds.
 ///
+/// The first run is the one being judged, and the second is its baseline. A protocol is the set of rules by which videos are
+/// made and scored. A margin is the largest difference that still counts as equivalent. A confound is a difference other than
+/// quality, such as the frame rate, that could explain a result; the verdict is then withheld. The gate is the check that fails
+/// a command if a model has become worse.
+///
 /// The initialiser does all the work:
 /// 1. It pairs each model of the first run with a baseline in the second, and sets aside pairs that share no protocol
 ///   (`apart`).
@@ -41,6 +46,7 @@ package final class RunComparison: Sendable {
     package let pairs: [Pair]
     /// The differences, sorted by pair and metric. All videos come first, then the categories in the test set's order.
     package let findings: [PairedFinding]
+    /// The differences in VBench's total scores.
     package let totals: [VBenchTotals.Difference]
     package let gaps: [Gap]
     /// Pairs of rows that belong together by name and are not compared.
@@ -51,6 +57,7 @@ package final class RunComparison: Sendable {
     /// Titles of the baseline's models that the first run lacks, and the other way round. Empty if the pairs were named.
     package let missingModels: [String]
     package let newModels: [String]
+    /// The confounds in spite of which the user wants verdicts.
     package let allowed: Allowances
     /// Says which verdicts are withheld, why, and what would give them.
     package let doubts: [String]
@@ -81,32 +88,10 @@ package final class RunComparison: Sendable {
     {
         let one = run.content
         let other = baseline.content
-        guard one.testSet.id == other.testSet.id else {
-            throw ReportError.incomparable(
-                what: "the two experiments", expected: "one test set",
-                found: "“\(one.testSet.id)” and “\(other.testSet.id)”",
-                advice: "Compare experiments on the same test set.")
-        }
-        guard one.testSet.version == other.testSet.version else {
-            throw ReportError.incomparable(
-                what: "the two experiments", expected: "one version of the test set “\(one.testSet.id)”",
-                found: "versions \(one.testSet.version) and \(other.testSet.version)",
-                advice: "Their samples differ; repeat one of the experiments.")
-        }
+        try Self.requireSameTestSet(one, other)
         self.run = run
         baselineRun = baseline
-        func variant(_ name: String, _ content: ReportContent) throws -> Variant {
-            guard let variant = content.variant(called: name) else {
-                throw ReportError.unknown(
-                    kind: "model", id: name, referredBy: "the comparison",
-                    known: content.variants.map(\.title))
-            }
-            return variant
-        }
-        let candidates =
-            try named.isEmpty
-            ? Self.pairs(one, other)
-            : named.map { (try variant($0.variantID, one), try variant($0.baseline, other)) }
+        let candidates = try named.isEmpty ? Self.pairs(one, other) : Self.variants(of: named, one, other)
         func unpaired(_ content: ReportContent, _ paired: [Variant]) -> [String] {
             let ids = Set(paired.map(\.id))
             return named.isEmpty
@@ -118,6 +103,8 @@ package final class RunComparison: Sendable {
         self.margins = margins
         let allowed = allowed ?? one.allowed ?? Allowances()
         self.allowed = allowed
+
+        // Step 1: set aside the pairs that share no protocol.
         var comparers: [ModelPairComparer] = []
         var apart: [Apart] = []
         let changes = ProtocolChange.all(one.testSet.protocolSettings, other.testSet.protocolSettings)
@@ -132,20 +119,11 @@ package final class RunComparison: Sendable {
                     ))
             }
         }
-        guard !comparers.isEmpty else {
-            let hasOtherModels = [one, other].contains { $0.variants.count(where: \.competes) > 1 }
-            throw ReportError.incomparable(
-                what: "the models of the two experiments", expected: "the same protocol",
-                found: apart.map {
-                    "“\(run.shownName($0.variantID))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
-                }
-                .joined(separator: "; "),
-                advice: hasOtherModels
-                    ? "Name other models with --system and --baseline."
-                    : "Repeat one of the experiments with the other's settings.")
-        }
+        guard !comparers.isEmpty else { throw Self.errorAboutProtocols(apart, run, baseline) }
         self.apart = apart
         pairs = comparers.map(\.pair)
+
+        // Step 2: line up the scores of both sides for each pair and metric, and find the metrics that cannot be compared.
         let paired = comparers.flatMap { comparer in
             one.metrics.compactMap { comparer.columns(in: $0.id).map { (comparer: comparer, columns: $0) } }
         }
@@ -158,6 +136,8 @@ package final class RunComparison: Sendable {
         gaps = Self.gaps(one, other, columns, allowed)
         let metricsWithGaps = Set(gaps.map(\.metric))
         let metrics = one.metrics.filter { !metricsWithGaps.contains($0.id) }
+
+        // Step 3: test. All pairs and test sets share one error rate.
         var findings: [PairedFinding] = []
         var doubts: [Doubt.Entry] = []
         for comparer in comparers {
@@ -170,18 +150,21 @@ package final class RunComparison: Sendable {
             where entry.comparer.pair == comparer.pair
                 && !metricsWithGaps.contains(entry.columns.model.metric.id)
             {
-                let found = comparer.findings(entry.columns, tests, allowed: allowed)
-                findings += found
-                doubts +=
-                    found.first.map {
-                        comparer.doubts(about: $0, in: entry.columns.model.metric, allowed: allowed)
-                    } ?? []
+                let findingsInMetric = comparer.findings(entry.columns, tests, allowed: allowed)
+                findings += findingsInMetric
+                if let overall = findingsInMetric.first {
+                    doubts += comparer.doubts(
+                        about: overall, in: entry.columns.model.metric, allowed: allowed)
+                }
             }
         }
         self.findings = findings
         self.doubts = doubts.notes(for: .user).texts
+        // A changed setting that a doubt already names gets no notice.
         let settingsWithDoubts = doubts.compactMap { ProtocolChange.settings[$0.doubt.kind]?.rawValue }
         notices = Self.notices(one, other, changes.filter { !settingsWithDoubts.contains($0.name) })
+
+        // VBench's totals combine its dimensions, so they are omitted if any of these has no verdict.
         let metricsWithoutVerdict = metricsWithGaps.union(
             findings.filter { $0.category == nil && $0.isWithheld }.map(\.metric))
         let hasStoppedEarly = columns.contains { $0.sequence != nil }
@@ -229,8 +212,55 @@ extension RunComparison {
         return !common.isEmpty && common.allSatisfy { $0.isDisjoint(with: $1) && !$0.union($1).contains(nil) }
     }
 
+    private static func requireSameTestSet(_ one: ReportContent, _ other: ReportContent) throws {
+        guard one.testSet.id == other.testSet.id else {
+            throw ReportError.incomparable(
+                what: "the two experiments", expected: "one test set",
+                found: "“\(one.testSet.id)” and “\(other.testSet.id)”",
+                advice: "Compare experiments on the same test set.")
+        }
+        guard one.testSet.version == other.testSet.version else {
+            throw ReportError.incomparable(
+                what: "the two experiments", expected: "one version of the test set “\(one.testSet.id)”",
+                found: "versions \(one.testSet.version) and \(other.testSet.version)",
+                advice: "Their samples differ; repeat one of the experiments.")
+        }
+    }
+
+    /// Looks up the model and the baseline of each pair that the user has named.
+    private static func variants(of named: [Pair], _ one: ReportContent, _ other: ReportContent) throws -> [(
+        Variant, Variant
+    )] {
+        func variant(_ name: String, _ content: ReportContent) throws -> Variant {
+            guard let variant = content.variant(called: name) else {
+                throw ReportError.unknown(
+                    kind: "model", id: name, referredBy: "the comparison",
+                    known: content.variants.map(\.title))
+            }
+            return variant
+        }
+        return try named.map { (try variant($0.variantID, one), try variant($0.baseline, other)) }
+    }
+
+    /// The error for two runs in which no pair shares a protocol.
+    private static func errorAboutProtocols(_ apart: [Apart], _ run: Report, _ baseline: Report)
+        -> ReportError
+    {
+        let hasOtherModels = [run, baseline].contains { $0.content.variants.count(where: \.competes) > 1 }
+        return ReportError.incomparable(
+            what: "the models of the two experiments", expected: "the same protocol",
+            found: apart.map {
+                "“\(run.shownName($0.variantID))” and “\(baseline.shownName($0.baseline))”: \($0.reason)"
+            }
+            .joined(separator: "; "),
+            advice: hasOtherModels
+                ? "Name other models with --system and --baseline."
+                : "Repeat one of the experiments with the other's settings.")
+    }
+
+    /// Pairs the models that have the same title. If there are none, each run must have a single model, and those are paired.
     private static func pairs(_ one: ReportContent, _ other: ReportContent) throws -> [(Variant, Variant)] {
-        // Real videos and controls are the same in every run.
+        // Real videos and controls are the same in every run, so they are skipped. A control counts only if the run has no model.
         func models(_ content: ReportContent) -> [Variant] {
             content.variants.filter {
                 content.variants.contains(where: \.competes) ? $0.competes : $0.isReal != true
@@ -377,6 +407,7 @@ private struct ModelPairComparer {
                 scale: metric.scale, effect: EffectSize(ofDifferences: clusters.map(\.differences)),
                 assessment: assessment)
         }
+        /// Tests a difference as if it were the only one. Correcting a family of one keeps its p value, and derives the verdict.
         func testAlone(_ pair: ColumnPair?) -> Assessment? {
             pair?.assessment(Assessment.Method(metric, margins, run.bootstrap)).map {
                 Assessment.corrected([$0])[0]
@@ -395,7 +426,8 @@ private struct ModelPairComparer {
             confoundedSamples.isEmpty ? nil : testAlone(columns.without(Set(confoundedSamples)))
         overall.uncorrected = [uncorrected, testWithoutConfounded].compactMap(\.self)
 
-        // The tests of a report know one version and one set of weights for each metric.
+        // `tests` assumes one version and one set of weights for each metric, as in a single report. Two runs can differ in
+        // those.
         let ofMetric = columns.confounds.filter { $0.kind == .version || $0.kind == .weights }
         overall.confounds += ofMetric
         if !ofMetric.isEmpty {

@@ -5,6 +5,10 @@ import Statistics
 
 /// Everything a report says, as plain values. Means, intervals and tables are computed from it, so each number can be
 /// traced to its videos.
+///
+/// A variant is a model with its settings, and a sample is one test case of the test set. A per-video metric has a `Score` for
+/// each video. A distribution metric, or set metric, such as FVD has one `SetValue` for all videos of a variant. A note is a
+/// sentence for the reader, and its *fact* (`ScoreFact`) says which variants and metrics it affects.
 public struct ReportContent: Sendable, Codable, Equatable {
     public var title: String
     package var testSet: TestSet
@@ -47,14 +51,14 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var people: People?
     /// The largest differences that count as equivalent; nil for the automatic ones.
     package var margins: Margins?
-    /// The confounds in spite of which the user wants verdicts; nil for none.
+    /// The differences other than quality, such as the frame rate, in spite of which the user wants verdicts; nil for none.
     package var allowed: Allowances?
     /// The defects that the videos are checked for.
     package var defects = ConditionDifference.Kind.knownDefects
     /// Ids of the metrics that the first page shows if there are many; empty for the usual ones.
     package var mainMetrics: [String] = []
     /// Ids of the default metrics that scripts for version 0.5.0 do not expect; empty if the metrics were chosen. They neither
-    /// decide a gate nor keep experiments from being joined.
+    /// decide whether a regression check passes, nor keep experiments from being merged into one report.
     package var addedDefaults: [String] = []
     /// Ids of the default metrics that a note names as left out.
     package var leftOutDefaults: [String] = []
@@ -381,8 +385,10 @@ extension ReportContent {
 
     /// All failures, each listed once.
     public var allFailures: [Failure] {
-        let known = Set(metrics.map(\.id))
-        let whollyFailedVideos = Set(failures.filter { !known.contains($0.stage) }.map(\.video))
+        // The stage of a failure is either the id of a metric, or a step such as generating, which fails the video in all
+        // metrics.
+        let metricIDs = Set(metrics.map(\.id))
+        let whollyFailedVideos = Set(failures.filter { !metricIDs.contains($0.stage) }.map(\.video))
         let listed = Set(failures.map { ScoreAddress(video: $0.video, metric: $0.stage) })
         return failures
             + scores.filter { score in
@@ -452,6 +458,7 @@ extension [Variant] {
             if variant.isControl == true, !variant.title.hasSuffix(" (control)") {
                 short.title += " (control)"
             }
+            // Only if there is one full model is it clear what `w/o FrameInit` refers to. Only the standard title is shortened.
             if full.count == 1, let row = variant.ablation, let label = row.label,
                 variant.title == row.title(of: full[0].title)
             {

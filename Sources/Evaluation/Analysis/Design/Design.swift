@@ -34,7 +34,7 @@ package struct Factor: Sendable, Hashable {
 ///
 /// For example, variants that differ in `steps` (10, 50) and in whether FrameInit is on have two factors with two levels each.
 /// A factor that is switched on and off is a component. A `Step` is a planned comparison of two variants that differ in one
-/// factor.
+/// factor. A `Selection` is the user's choice of the variants that a table shows, and of other names for them.
 ///
 /// The design reads what runs have recorded: the model and the settings of each variant.
 package struct Design: Sendable {
@@ -141,7 +141,8 @@ package struct Design: Sendable {
         level(of: id, in: factor) ?? variant(id)?.fixed[factor.name]
     }
 
-    /// The full variant of the only ablated model. It is nil unless there are other models and no setting varies.
+    /// For an experiment that ablates one model and also compares it with others, its rivals: the variant of that model with all
+    /// components. It is nil unless there are other models and no setting varies.
     package var fullModelAmongRivals: DesignedVariant? {
         let components = factors.filter { $0.kind == .component }.map(\.name)
         let ablated = variants.filter { components.contains(where: $0.lacks) }.map(\.model).uniqued()
@@ -176,7 +177,8 @@ package struct Design: Sendable {
     /// The pairs of more than 45 variants are so many that none could be significant after the correction. Along an ordered
     /// factor they say little that neighbours do not, so only small designs get them.
     package var testsAllPairs: Bool {
-        variants.count <= (variedSettings.contains(where: \.isOrdered) ? 8 : 45)
+        let mostVariants = variedSettings.contains(where: \.isOrdered) ? 8 : 45
+        return variants.count <= mostVariants
     }
 }
 
@@ -185,7 +187,7 @@ extension [Factor] {
     package var components: [String] { filter { $0.kind == .component }.map(\.name) }
 }
 
-/// The variants of a full factorial design.
+/// The variants of a full factorial design: one for every way to switch some components on and off, so 8 for 3 components.
 package struct Factorial: Sendable {
     /// Name of the variant that has all components.
     package var title: String
@@ -203,6 +205,7 @@ package struct Factorial: Sendable {
         -> [Factorial]
     {
         guard components.count >= 2 else { return [] }
+        // The variants of a group have the same model and settings, and differ only in their components.
         let groups = variants.indices.grouped { index in
             let others = variants[index].levels.filter { !components.contains($0.key) }
             return others.merging([Factor.modelName: variants[index].model]) { $1 }
@@ -210,15 +213,16 @@ package struct Factorial: Sendable {
         return groups.compactMap { group in
             let first = variants[group[0]]
             let varied = components.filter { first.levels[$0] != nil }
-            let rows = Dictionary(group.map { (varied.filter(variants[$0].lacks), $0) }) { first, _ in first
+            let indexByLackedComponents = Dictionary(group.map { (varied.filter(variants[$0].lacks), $0) }) {
+                first, _ in first
             }
             guard (2...ModelComponent.mostInFactorial).contains(varied.count),
-                rows.count == 1 << varied.count, let full = rows[[]]
+                indexByLackedComponents.count == 1 << varied.count, let full = indexByLackedComponents[[]]
             else { return nil }
             return Factorial(
                 title: allVariants[full].title, model: first.model,
                 combinations: varied.combinations,
-                variants: rows.mapValues { variants[$0].id })
+                variants: indexByLackedComponents.mapValues { variants[$0].id })
         }
     }
 }
@@ -249,7 +253,7 @@ private struct LevelReading {
                 for entry in group where entry.setting.level == nil { add(entry) }
             }
         }
-        // Runs that are joined may have the same variant twice. The second is a model of its own.
+        // A report of several runs may have the same model with the same levels twice. The second counts as a model of its own.
         var seen: Set<[String: String]> = []
         for index in variants.indices {
             let key = variants[index].levels.merging([Factor.modelName: variants[index].model]) { $1 }
@@ -344,11 +348,16 @@ extension Array {
         let factors = reading.factors
         let settings = factors.filter { $0.kind == .setting || $0.kind == .checkpoint }
         let positions = settings.map { Dictionary(uniqueKeysWithValues: zip($0.levels.map(\.name), 0...)) }
+        // The sort key of a variant: the position of its level in each setting, then the components that it lacks. A variant
+        // without a level comes last.
         let ranks = reading.variants.map { variant in
-            let levels = zip(settings, positions).map { $1[variant.levels[$0.name] ?? ""] ?? .max }
+            let levels = zip(settings, positions).map { factor, positionByLevel in
+                positionByLevel[variant.levels[factor.name] ?? ""] ?? .max
+            }
             return levels + variant.rank(amongComponents: factors.components)
         }
 
+        // The variants of each model are sorted among the positions that they occupy. `indices` count within `indicesToSort`.
         var ordered = self
         for indices in indicesToSort.indices.grouped(by: { reading.variants[$0].model }) {
             let sorted = indices.sorted { ranks[$0].lexicographicallyPrecedes(ranks[$1]) }

@@ -7,6 +7,8 @@ import Foundation
 /// - `checkpoint-500`, `checkpoint-1000` and `checkpoint-1500` are training steps of one model.
 /// - `wo_frameinit` beside `full` is an ablation of the component `frameinit`.
 ///
+/// *Finished* videos are those that were made elsewhere, so that only their names or a table can say how they differ.
+///
 /// A run does this once, before its first video, and records the result. ``Design`` reads only recorded values.
 package struct FactorGuess {
     /// The variants in the given order, with the guessed models and factors.
@@ -56,7 +58,8 @@ package struct FactorGuess {
         notes.append("guessed from \(names): \(reading)")
     }
 
-    /// A variant that is planned on its own, such as “Ours w/o FrameInit”, has a row of the paper but no model.
+    /// Gives a model to variants such as “Ours w/o FrameInit” that a plan lists one by one. They match a row of the paper's
+    /// ablation (`paperRow`), but name no model. It is the title without the “w/o …”, or else the model of the full variant.
     private mutating func readModelsOfPaperRows() {
         let full = variants.first { $0.paperRow == Ablation() }?.modelName ?? ""
         for index in variants.indices where variants[index].model == nil && variants[index].paperRow != nil {
@@ -77,7 +80,8 @@ extension FactorGuess {
         let candidates = models { $0.isFinished }.filter { $0.name.contains("=") }
         guard candidates.count > 1, let names = AssignedNames(candidates.map(\.name)) else { return }
         let varied = names.variedKeys
-        // `epoch=3` is the name of a checkpoint.
+        // Names such as `epoch=3` are left to `readCheckpoints`, if there are enough for a series. `steps=25` is a sampler's
+        // setting.
         let isCheckpoint = varied.count == 1 && CheckpointName("\(varied[0])=1") != nil && varied != ["steps"]
         guard !varied.isEmpty, !isCheckpoint || candidates.count < Self.fewestCheckpoints else { return }
 
@@ -104,6 +108,8 @@ extension FactorGuess {
         let all = models { !$0.isCheckpoint }.compactMap { model in
             CheckpointName(model.name).map { Checkpoint(model: model, name: $0) }
         }
+        // A pattern is a name with `#` in place of its step. If two patterns are equal without their digits, as `cfg5-step#` and
+        // `cfg7-step#` are, the names vary in another number as well.
         let patterns = all.map(\.name.pattern).uniqued()
         let haveOtherNumbers =
             Set(patterns.map { $0.filter { !$0.isNumber && $0 != "." } }).count < patterns.count
@@ -138,6 +144,8 @@ extension FactorGuess {
         }
         guard largest <= mostSamplerSteps else { return true }
 
+        // Small numbers may count the steps of a sampler. `steps25` and `25steps` are taken as such, and so is `step25` in a
+        // grid.
         let letters = pattern.lowercased().filter { $0.isLetter || $0 == "#" }
         if letters.contains("steps#") || letters.contains("#steps") { return false }
         return !(letters.contains("step#") && amongSettings)
@@ -157,7 +165,8 @@ extension FactorGuess {
         let finished = models { $0.isFinished && !$0.hasComponents }
         let names = finished.map(\.name)
         let shortened = names.withoutCommonEnding
-        // In `with_saf` and `wo_saf`, the common end is the component.
+        // An ending that all names share, such as `_seed0`, is dropped. But in `with_saf` and `wo_saf` it is the component, so
+        // the short names are used only if a removal can still be read from them.
         let hasRemovals = shortened.contains { RemovalName($0) != nil }
         let candidates = zip(finished, hasRemovals ? shortened : names).map {
             Model(name: $1, indices: $0.indices)
@@ -169,6 +178,7 @@ extension FactorGuess {
         let others = candidates.filter { !removalNames.contains($0.name) }
 
         for family in removals.grouped(by: { Spelling($0.name.prefix) }) {
+            // The components that each name lacks. Two names that lack the same ones would be ambiguous.
             let removed = RemovalName.components(of: family.map(\.name))
             let components = removed.flatMap(\.self).uniqued().inOrderOfComponents
             guard Set(removed.map(Set.init)).count == removed.count,
@@ -260,6 +270,7 @@ extension FactorGuess {
         }
         // Between two variants, all keys vary together.
         guard rows.count >= Self.fewestCheckpoints else { return }
+        /// The number of different combinations of values that the variants have in these keys.
         func combinationCount(_ keys: String...) -> Int {
             Set(rows.map { row in keys.map { key in row.first { $0.name == key }?.value } }).count
         }
@@ -274,10 +285,11 @@ extension FactorGuess {
         var remaining = (trainingKeys.filter { !isEpoch($0) } + trainingKeys + varied).uniqued()[...]
         while let mainKey = remaining.popFirst() {
             let isSeries = isTraining(mainKey) && combinationCount(mainKey) >= Self.fewestCheckpoints
-            // Several checkpoints may have the same epoch or loss.
-            let dependentKeys = remaining.filter {
-                combinationCount(mainKey, $0) == combinationCount(mainKey)
-                    && (isSeries || combinationCount($0) == combinationCount(mainKey))
+            // A key depends on the main key if it adds no combination. In a series of checkpoints that is enough, since several
+            // may have the same epoch or loss. Otherwise the two keys must correspond one to one.
+            let dependentKeys = remaining.filter { key in
+                combinationCount(mainKey, key) == combinationCount(mainKey)
+                    && (isSeries || combinationCount(key) == combinationCount(mainKey))
             }
             remaining.removeAll(where: dependentKeys.contains)
             for key in dependentKeys { kinds[key] = nil }
