@@ -8,12 +8,14 @@ internal import GRDB
 /// and the id 3 here, the temporary table `same` gets the row `('sample', 7, 3)`, and a video that is copied later refers to
 /// sample 3. A table must therefore be copied or matched before the tables that refer to it.
 ///
-/// In this file, "there" and `theirs` mean the attached database, and "here" and `own` this one.
+/// In this file, "there" and `theirs` mean the attached database, and "here" and `own` this one. An *experiment* is what one
+/// command has asked for, and has a run for each of its test sets, which SQL calls suites. An *engine* is the version of the code
+/// and kernels that computed a value.
 struct AttachedRows {
     let database: Database
 
     /// The tables whose rows have ids, each with the columns that identify a row. Other tables refer to such a row in a column
-    /// that is named after the table.
+    /// that is named after the table. Runs have no such columns, and are matched by `copyRuns()`.
     private static let identifyingColumns = [
         "engine": ["code", "kernels"], "suite": ["hash"], "sample": ["hash"], "generator": ["hash"],
         "extractor": ["hash"], "video": ["sample", "generator", "seed", "encoding"], "run": [],
@@ -237,6 +239,8 @@ struct AttachedRows {
     /// Matches each run there with a run of the same plan here, and creates one if there is none. Runs with different weights
     /// or settings for a metric are not merged.
     func copyRuns() throws {
+        // A run here matches if it has the same plan, report folder and earlier columns, and no metric that both have differs in
+        // version or weights. Of several such runs, the one that was requested last is taken.
         for theirs in try Int64.fetchAll(database, sql: "SELECT id FROM other.run ORDER BY id") {
             var localRun = try Int64.fetchOne(
                 database,

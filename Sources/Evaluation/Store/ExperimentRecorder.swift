@@ -20,7 +20,10 @@ struct ExperimentRecorder {
     /// A row of `recorded_suite`.
     private struct Entry: Equatable {
         var name: String?
+        /// Identifies the plan of the test set; nil if that plan has not been worked out (*resolved*), and in migrated
+        /// experiments.
         var key: String?
+        /// A JSON array that identifies the generators of the plan.
         var generators = "[]"
         var run: Int64?
         var coverage = Coverage.outdated
@@ -49,6 +52,7 @@ struct ExperimentRecorder {
     /// - Throws: `StoreError.otherExperiment`.
     func record(_ run: Int64, of request: RunRequest) throws -> Int64 {
         switch request.role {
+        // A worker only helps with the experiment that another process has recorded.
         case .worker: return run
         case .testSet(let experiment, let hasAllVariants):
             let recorded = try record(
@@ -56,6 +60,7 @@ struct ExperimentRecorder {
             store.claims?.joinExperiment()
             return recorded
         case .alone:
+            // The run is not part of a larger request, so it becomes an experiment with this one test set.
             let columns = request.availableColumns
             let key = SHA256.hex(of: ([request.planHash] + columns).joined(separator: "\n").utf8)
             let version = ExperimentRequest.Version(
@@ -81,6 +86,7 @@ struct ExperimentRecorder {
         let name = try text(Schema.testSetOfRun, of: run)
         if try hasRecorded(experiment, testSet: name, run: run, plan: plan, coverage) { return run }
 
+        // Step 1: make the entries.
         let previousEntries = try lastEntries()
         var entries = try experiment.testSets.map(entry)
         if try isRecordedAsLast(experiment) {
@@ -97,6 +103,7 @@ struct ExperimentRecorder {
             entries[index].coverage = coverage
         }
 
+        // Step 2: continue the last experiment, or start a new one.
         let lastFolder = try String.fetchOne(
             database, sql: "SELECT folder FROM recorded_experiment WHERE id = \(Schema.lastExperiment)")
         let continuesLast =
@@ -107,6 +114,7 @@ struct ExperimentRecorder {
         }
         try saveExperiment(experiment, isNew: !continuesLast)
 
+        // Step 3: save the entries. `takeRun` returns the run itself, or a copy if an earlier experiment owns it.
         let ownedRun = try database.takeRun(run, plan: plan)
         for (position, candidate) in entries.enumerated() {
             var entry = candidate
@@ -174,6 +182,9 @@ struct ExperimentRecorder {
     }
 
     /// Returns the entry of a test set, with the best run that the database has for it.
+    ///
+    /// The test set's `versions` are the plans that it may have. A run with all variants of one of them is best, then a run with
+    /// some. Failing that, the latest run under the test set's name is entered as outdated.
     private func entry(of testSet: ExperimentRequest.TestSet) throws -> Entry {
         for coverage in [Coverage.all, .some] {
             for version in testSet.versions {

@@ -3,12 +3,17 @@ internal import GRDB
 internal import Yams
 
 // Rewrites the stored plans in today's form, so that no reader has to know which version wrote one. Their hashes stay.
+//
+// A plan is the JSON text in which a run records what it computes. `EarlierPlan` reads the old fields, and lists the changes that
+// bring them up to date. A sweep's own plan is the user's YAML file.
 extension Migrations {
     /// The format that `completePlans(in:)` leads to.
     static let plansVersion = 21
 
     static func completePlans(in database: Database) throws {
+        // Each recorded command in today's options, by its old text.
         var commands: [String: String] = [:]
+        // Plans are stored in two tables. `id` is the column with the run's id, and `column` the one with the plan.
         for (table, id, column) in [("run", "id", "plan"), ("recorded_suite", "run", "run_plan")] {
             let rows = try Row.fetchAll(
                 database, sql: "SELECT DISTINCT \(id), \(column) FROM \(table) WHERE \(column) IS NOT NULL")
@@ -34,7 +39,7 @@ extension Migrations {
         }
     }
 
-    /// Only the text of a sweep's plan said which test set fills which table of the paper.
+    /// Records which test set fills which table of the paper. Earlier versions had that only in the YAML text of a sweep's plan.
     static func recordPaperTables(in database: Database) throws {
         for row in try Row.fetchAll(
             database, sql: "SELECT id, plan FROM recorded_experiment WHERE plan IS NOT NULL")
@@ -120,6 +125,7 @@ private struct EarlierPlan: Decodable {
             if displayScale != nil { ends = try fields.decodeIfPresent([Double].self, forKey: .range) ?? [] }
         }
 
+        /// Whether it compares each video with its own reference clip. In plans without `inputs`, the id tells.
         var comparesWithClips: Bool {
             inputs?.contains(.realClip) ?? ["psnr", "ssim", "lpips@"].contains(where: id.hasPrefix)
         }
@@ -162,6 +168,7 @@ private struct EarlierPlan: Decodable {
             omittedMetrics, command, words, planText
     }
 
+    /// The recorded command in today's options, as a text and as words. A command that needs no rewriting is returned as it is.
     func invocation(hasUnlikeVideos: Bool) -> (command: String, words: [String]) {
         let recorded = words ?? ShellWords(parsing: command)?.words ?? []
         let earlier = EarlierCommand(

@@ -1,7 +1,9 @@
 internal import Foundation
 internal import GRDB
 
-// Stores and reads what is known about single frames: the events in a video, how a run has read it, and per-frame values.
+// Stores and reads what is known about single frames: the events in a video, how a run has read it, and per-frame values. The
+// *detection* is the code that looks for events, and `VideoTimeline.version` is its version. The *views* are the SQL views that
+// users query.
 
 /// Identifies an *inspection*: the search of a video for events, such as freezes and scene cuts, whose result is a
 /// `VideoTimeline`. The result depends on the file, the crop and the frame rate.
@@ -210,23 +212,27 @@ extension Store {
     private static func series(_ row: Row) -> FrameSeries {
         let values = numbers(inArray: row["numbers"])
         let frames = framesInClip(row)
-        let step: Int = row["repeats"] ?? 1
+        // Where a frame has several values, the first is taken.
+        let valuesPerFrame: Int = row["repeats"] ?? 1
         guard let clipStarts: String = row["clip_starts"] else {
+            // The video was scored as a whole.
             return FrameSeries(
                 part: row["part"], frames: frames,
-                values: step == 1 && frames.count == values.count
-                    ? values : frames.indices.map { values[$0 * step] })
+                values: valuesPerFrame == 1 && frames.count == values.count
+                    ? values : frames.indices.map { values[$0 * valuesPerFrame] })
         }
+        // The video was scored in clips of `length` frames. `values` has `count` numbers for each clip, one clip after the other.
         let count: Int = row["count"]
         let length: Int = row["length"]
         let isOfClips: Bool = row["is_of_clips"]
         var series = FrameSeries(part: row["part"], frames: [], values: [])
-        // Clips may overlap. A frame that the previous clip also has keeps the value from that clip.
+        // Clips may overlap. A frame that the previous clip also has keeps the value from that clip, unless the values describe
+        // whole clips.
         var previousEnd = 0
         for (clip, start) in numbers(inArray: clipStarts).map({ Int($0) }).enumerated() {
             for (index, frame) in frames.enumerated() where isOfClips || start + frame >= previousEnd {
                 series.frames.append(start + frame)
-                series.values.append(values[clip * count + index * step])
+                series.values.append(values[clip * count + index * valuesPerFrame])
             }
             previousEnd = start + length
         }
@@ -256,6 +262,7 @@ extension Store {
 
     /// Reads a JSON array of numbers, several times as fast as a decoder.
     private static func numbers(inArray text: String) -> [Double] {
+        // `separator` points at the bracket or comma before the next number. The loop ends where no number follows.
         text.withCString { bracket in
             var values: [Double] = []
             var separator = bracket

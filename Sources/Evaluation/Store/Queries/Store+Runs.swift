@@ -3,6 +3,11 @@ internal import GRDB
 internal import Synchronization
 
 /// Registers runs, and reads them back with their samples and videos.
+///
+/// A *run* holds the results of one plan on one test set, which SQL calls a suite. An *experiment* is all that one command was
+/// asked to evaluate, and has a run for each test set. A *column* is the text `metric version weights`, which identifies how a
+/// metric was computed. A metric is *unavailable* if it cannot be computed at present, for example because its weights are
+/// missing.
 extension Store {
     /// Records a plan, its experiment and all videos that it needs, in one transaction.
     ///
@@ -18,18 +23,18 @@ extension Store {
         let earlierRequest = recordedRequest.withLock { $0 }
         let earlierExperiment = startedExperiment.withLock { $0 }
         return try write { database in
-            // An attempt that was rolled back has recorded nothing.
+            // The transaction may be tried again after a rollback. The recorder changes these two values, so they are reset too.
             recordedRequest.withLock { $0 = earlierRequest }
             startedExperiment.withLock { $0 = earlierExperiment }
 
             try Self.correctWeightLabels(for: request, in: database)
             try database.insert(or: .ignore, into: "location", ["folder": self.folder])
-            let known = try self.run(of: request, in: database)
-            let source = try known?.id ?? self.insertRun(request, in: database)
+            let knownRun = try self.run(of: request, in: database)
+            let source = try knownRun?.id ?? self.insertRun(request, in: database)
             let run = try ExperimentRecorder(self, database).record(source, of: request)
-            if known?.isFinished == true { return run }
+            if knownRun?.isFinished == true { return run }
 
-            let columns = try String.fetchAll(
+            let previousColumns = try String.fetchAll(
                 database,
                 sql: "SELECT metric || ' ' || version || ' ' || weights FROM run_metric WHERE run = ?",
                 arguments: [run])
@@ -52,7 +57,7 @@ extension Store {
             }
             try database.run(
                 Schema.derivingSeeds(where: "video.id IN (SELECT video FROM run_video WHERE run = ?)"), [run])
-            try Self.renewLinks(of: run, was: columns, request.metrics, in: database)
+            try Self.renewLinks(of: run, was: previousColumns, request.metrics, in: database)
             try Self.markRequested(run, in: database)
             return run
         }
@@ -124,7 +129,7 @@ extension Store {
             or: .ignore, into: "run_sample", ["run": run, "position": sample.position, "sample": row])
     }
 
-    /// A variant with a video for each of the run's samples and its seeds.
+    /// Inserts a variant, and links it to a video for each sample and seed. Videos that do not exist yet are added as `planned`.
     private static func insert(
         _ variant: Variant, at position: Int, of request: RunRequest, run: Int64, in database: Database
     ) throws {
@@ -162,7 +167,10 @@ extension Store {
         var isFinished: Bool
     }
 
-    /// The run that a plan goes on from or has finished, in any experiment.
+    /// Finds the run, in any experiment, that a plan would continue or has finished.
+    ///
+    /// It must have the same plan and test set, and metrics that fit as the comments in the query say. A finished run is
+    /// preferred, unless it is superseded, which means that its videos have since been generated again with other bytes.
     private func run(of request: RunRequest, in database: Database) throws -> KnownRun? {
         let unavailableMetrics = request.metrics.filter { $0.unavailable != nil }.map(\.id)
         let candidates = try Row.fetchAll(
@@ -236,6 +244,7 @@ extension Store {
     /// record that.
     private func markingAbandoned(_ runs: [RunRecord]) -> [RunRecord] {
         let hasRunningRun = runs.contains { $0.state == .running }
+        // Only a store that is open for writing has `claims`.
         let isReadOnly = claims == nil
         guard hasRunningRun, isReadOnly, !ClaimFile.isInUse(store: path) else { return runs }
         return runs.map { run in

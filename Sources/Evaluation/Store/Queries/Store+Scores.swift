@@ -26,7 +26,8 @@ package struct ScoredVideo: Sendable {
 /// Stores and reads features, scores and the values of distribution metrics.
 ///
 /// A *score* is one metric's value for one video, and its *parts* are the numbers behind it, such as per-frame values. A *set
-/// value* (`SetScore`) is the value of a distribution metric, such as FVD, for all videos of a variant.
+/// value* (`SetScore`) is the value of a distribution metric, such as FVD, for all videos of a variant. A *feature* is
+/// the output of a network, its *extractor*, for one file. An *engine* is the version of the code and kernels behind a value.
 extension Store {
     /// The hashes of the videos that have a score in a metric.
     ///
@@ -39,7 +40,7 @@ extension Store {
         return try fetch(query, arguments: [metric, weights]) { $0[0] as String }
     }
 
-    /// Stores the features and scores of one video, and releases the claim on it.
+    /// Stores the features and scores of one video, and releases the claim that keeps other processes from scoring it.
     package func finish(scoring video: Int64, _ result: ScoredVideo, origin: Origin = Origin()) throws {
         try write { database in
             var video = video
@@ -162,13 +163,14 @@ extension Store {
     /// The scores that a run has computed or reused for its own metrics, by video.
     ///
     /// - Parameters:
-    ///   - terms: the parts whose values are counted, by metric.
+    ///   - terms: by metric id, the name of the part that the score is the mean of. Its length becomes `ScoreRecord.terms`.
     ///   - part: the only part that is read with each score. Reading all parts would take most of the time.
     package func scores(run: Int64, terms: [String: String] = [:], part: String? = nil) throws
         -> [Int64: [ScoreRecord]]
     {
         try read { database in
-            // Thousands of rows share the texts of a few metrics.
+            // Thousands of rows share the texts of a few metrics. Each score starts as a copy of its metric's template, by
+            // position.
             var metrics: [Int: ScoreRecord] = [:]
             for row in try Row.fetchAll(
                 database, sql: "SELECT * FROM run_metric WHERE run = ?", arguments: [run])
@@ -198,23 +200,28 @@ extension Store {
                     ORDER BY run_score.video, shown.position
                     """,
                 arguments: ["run": run, "terms": try CanonicalJSON.text(terms), "part": part])
+            // The positions in the SELECT above.
+            let column = (
+                video: 0, position: 1, status: 2, reason: 3, value: 4, engine: 5, provenance: 6, terms: 7,
+                part: 8, reasonParts: 9
+            )
             while let row = try scores.next() {
-                guard var score = metrics[row[1]] else { continue }
-                score.status = ScoreRecord.Status(rawValue: row[2]) ?? .failed
-                if let text: String = row[3] {
+                guard var score = metrics[row[column.position]] else { continue }
+                score.status = ScoreRecord.Status(rawValue: row[column.status]) ?? .failed
+                if let text: String = row[column.reason] {
                     // Many rows share a reason too, so each is parsed once.
-                    let parts: String? = row[9]
+                    let parts: String? = row[column.reasonParts]
                     score.cause = try reasons[parts ?? text] ?? Self.reason(text, parts: parts)
                     reasons[parts ?? text] = score.cause
                 }
-                score.value = row[4]
-                score.engine = (row[5] as Int64?).flatMap { engines[$0] }
-                score.provenance = row[6]
-                score.terms = row[7]
-                if let part, let values: String = row[8] {
+                score.value = row[column.value]
+                score.engine = (row[column.engine] as Int64?).flatMap { engines[$0] }
+                score.provenance = row[column.provenance]
+                score.terms = row[column.terms]
+                if let part, let values: String = row[column.part] {
                     score.parts = [part: try CanonicalJSON.value([Double].self, values)]
                 }
-                scoresByVideo[row[0], default: []].append(score)
+                scoresByVideo[row[column.video], default: []].append(score)
             }
             return scoresByVideo
         }
@@ -257,6 +264,7 @@ extension Store {
     /// - Parameter compared: nil if reports show the stored value.
     package func keep(_ compared: ComparedSet?, for score: SetScore, run: Int64) throws {
         let text = try compared.map { try CanonicalJSON.text($0) }
+        // Skip the write if there is nothing to record and nothing to remove. A null in `json_patch` removes the key.
         guard text != nil || score.details.contains("\"compared\":") else { return }
         try write { database in
             try database.execute(
@@ -340,7 +348,8 @@ extension Store {
         ) { SetDetails(json: $0["details"], variantID: $0["label"]) }.first
     }
 
-    /// Whether an earlier program has left a run with error estimates of an earlier revision.
+    /// Whether a run has set values whose errors were estimated by an older method than `revision`, and by other code than
+    /// `code`.
     package func hasUncalibratedSets(run: Int64, code: String?, revision: Int) throws -> Bool {
         try !fetch(
             """
