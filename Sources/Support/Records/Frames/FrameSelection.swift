@@ -21,7 +21,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     /// Frames of the reference video per frame of the video.
     package var referenceStride: Double?
     package var referenceFit: Fit?
-    /// The reduction that `--protocol common` applies to the cropped video. No option of a model sets it.
+    /// The reduction to a shared format that `--protocol common` applies to the cropped video. No option of a model sets it.
     package var reduction: FrameReduction?
 
     private enum CodingKeys: String, CodingKey {
@@ -37,11 +37,13 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     /// nothing applies to them.
     package func restricted(to metric: MetricInfo, reading inputs: [MetricInput]) -> FrameSelection {
         guard metric.program == nil else { return FrameSelection() }
+        // A metric that compares each video with its own reference clip, frame by frame, depends on all of the selection.
         if inputs.contains(.realClip) { return self }
         var result = FrameSelection()
         result.rate = rate
         result.crop = crop
         result.reduction = reduction
+        // A metric that compares whole sets, such as FVD, reads reference videos, but pairs no frames.
         if inputs.contains(.referenceSet) {
             result.referenceRate = referenceRate
             result.referenceCrop = referenceCrop
