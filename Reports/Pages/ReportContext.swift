@@ -2,6 +2,10 @@ import Analysis
 import Statistics
 
 /// A report with the names, counts and cells that all its pages share. It does not change after it is created.
+///
+/// A variant is a model with its settings. It *competes* unless it is real videos or a control. The *selection* is the user's
+/// choice of the variants and metrics to show. A cell's *remarks* are what is printed with its number, such as its interval. A
+/// metric is *saturated* if all variants are stuck at one end of its range.
 final class ReportContext {
     /// The report with the names and the rounding that tables show.
     let report: Report
@@ -49,7 +53,8 @@ final class ReportContext {
         for metric in scoredMetrics { rangeEnds[metric.id] = rangeEnd(metric) }
     }
 
-    /// The report's own title, or the test set's with the names of the variants.
+    /// The report's own title if it has one. Otherwise it is the test set's title, followed by the first of these that applies:
+    /// the swept settings (`steps × cfg of ConsistI2V`), the checkpoints, the ablation, or the names of the variants.
     var title: String {
         let variants = content.variants.filter(\.competes)
         let isNamed = content.title != content.testSet.title || variants.map(\.id) == [Variant.unnamed]
@@ -210,6 +215,7 @@ extension ReportContext {
         guard let result = grid[variant.id, metric, category] else { return Table.Cell(NumberFormat.missing) }
         var cell = number(NumberFormat.cell(result.mean, of: metric), metric, variant, category: category)
         if result.lacksVideos { cell.remarks.count = result.videos }
+        // Within a category, ranks are marked only in the plain style.
         if category == nil || report.style.isPlain {
             rankMarks(metric, category: category).mark(&cell, of: variant.id)
         }
@@ -255,7 +261,8 @@ extension ReportContext {
             let interval = aggregates.interval(variantID: variant.id, metric: metric, category: category)
         else { return nil }
         let margin = Table.Margin(interval, around: group.summary.mean, of: metric)
-        return margin.halfWidth.contains { "123456789".contains($0) } ? margin : nil
+        let hasNonzeroDigit = margin.halfWidth.contains { "123456789".contains($0) }
+        return hasNonzeroDigit ? margin : nil
     }
 
     /// Returns a cell for a number of a variant in a metric, with the address under which `explain` traces its mean.
@@ -275,13 +282,17 @@ extension ReportContext {
 
     /// The end of the range that all variants are stuck at, unless they differ significantly.
     private func rangeEnd(_ metric: MetricInfo) -> RangeEnd? {
+        // The leaders are the variants that share the first place. If only some of them do, the metric still tells them apart.
         let leaderCount = leaders[metric.id]?.variantIDs.count ?? 0
         guard leaderCount == 0 || leaderCount == rankedVariants(in: metric).count else { return nil }
         let means = content.variants.compactMap { group($0, metric)?.summary.mean }
         return RangeEnd.reached(by: means, range: metric.range)
     }
 
-    /// Names a number to `i2vbench explain`; nil where no single run has it.
+    /// The text by which `i2vbench explain` finds a number, such as `runs/demo@2:summary:ConsistI2V/fvd`; nil where no single run
+    /// has it.
+    ///
+    /// - Parameter table: the kind of number. That of `videos` is the score of one video, which other runs cannot affect.
     func address(_ table: String, _ variant: Variant, _ metric: MetricInfo, _ suffix: String = "") -> String?
     {
         // `explain` reads a single run, which does not know the samples that variants of other runs lack.

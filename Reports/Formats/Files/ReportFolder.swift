@@ -6,7 +6,9 @@ import Hashing
 /// The folder of a report, with a record of the files that i2vbench has written there.
 ///
 /// Every file of a report goes through this type. It replaces and removes only recorded files that nobody has edited. A file
-/// that is not in the record is called foreign, and belongs to the user.
+/// that is not in the record is called foreign, and belongs to the user. An *excerpt* is a single table or figure; excerpts have
+/// a record of their own. The *subject* identifies the results that the report shows. An *export* is a format beyond the standard
+/// ones, which is written only on request.
 ///
 /// `update` makes every change in these steps:
 /// 1. It locks the folder and reads the record, which has an `Entry` with a hash for each file.
@@ -130,6 +132,7 @@ package final class ReportFolder {
         self.url = url
         self.origin = origin
         guard let text = try? String(contentsOf: file(recordName), encoding: .utf8) else {
+            // Earlier versions kept no record, so the files of their reports are recognised by names and contents.
             for entry in origin == nil ? UnrecordedReport(folder: url).entries : [] {
                 entries[entry.path] = entry
             }
@@ -183,6 +186,7 @@ package final class ReportFolder {
         current.filter { $0.group == group && exists($0.path) }.map(\.path).sorted()
     }
 
+    /// Whether the entry was written by the same plan or command as this update.
     func isOwn(_ entry: Entry) -> Bool { entry.origin?.id == origin?.id }
 
     package func file(_ path: String) -> URL { url.appendingPathComponent(path) }
@@ -294,6 +298,7 @@ extension ReportFolder {
     package func make(
         _ path: String, in group: Group, expecting expected: String? = nil, _ body: (URL) throws -> Void
     ) throws {
+        // A user's file in the way costs only a warning, unless nobody receives warnings or the report is incomplete without it.
         if note != nil, isForeign(path), !Self.mainFiles.contains(path) { return noteForeignFile(path) }
         try requireFree([path])
         try setAsideIfEdited(path)
@@ -343,6 +348,8 @@ extension ReportFolder {
 
     /// Ends an update: removes the files of `groups` that it has not renewed, and saves the record.
     private func finish(replacing groups: Set<Group>, subject: String?) throws {
+        // Remember the exports that were once requested, but whose files this update or an earlier one has removed without
+        // writing new ones. `exports` then still lists them.
         let written = Set(renewed.compactMap { entries[$0]?.group })
         let asked = Group.all(of: exports)
         header.removedExports = Self.exportGroups.filter { group in
@@ -351,7 +358,8 @@ extension ReportFolder {
         }
 
         let outdated = current.filter { groups.contains($0.group) && !renewed.contains($0.path) && isOwn($0) }
-        // An edited page keeps its pictures, so it comes before them.
+        // A page that the user has edited is set aside, together with the pictures that it shows. That must precede their
+        // removal.
         for path in outdated.map(\.path) where !Self.isPicture(path) && isInside(path) {
             try setAsideIfEdited(path)
         }
@@ -360,7 +368,7 @@ extension ReportFolder {
         header.subject = subject
         if subject != nil { header.isResults = true }
         recordCopies(announced: journal?.copies ?? [])
-        // Files such as the papers' tables are added to a report that is complete without them.
+        // An update that replaces no group only adds files, such as the papers' tables, so the report's `source` stays valid.
         if !groups.isEmpty { header.source = newSource }
         guard entries.isEmpty else { return try save() }
         unlink(file(recordName).path)
@@ -373,6 +381,7 @@ extension ReportFolder {
         guard unlink(file(path).path) == 0 || errno == ENOENT else {
             throw ReportError.unwritable(path: file(path).path, reason: String(cString: strerror(errno)))
         }
+        // Remove the folders that have become empty. `rmdir` fails for any other.
         var folder = path.parentFolder
         while !folder.isEmpty, rmdir(file(folder).path) == 0 { folder = folder.parentFolder }
     }
@@ -402,6 +411,7 @@ extension ReportFolder {
         if (try? String(contentsOf: record, encoding: .utf8)) != text { try Report.write(text, to: record) }
     }
 
+    /// Runs `body`, and turns any error into `ReportError.unwritable` for this file.
     static func translating(_ file: URL, _ body: () throws -> Void) throws {
         do {
             try body()

@@ -2,6 +2,9 @@ import Analysis
 import Foundation
 
 /// The report of a sweep over all its test sets: a first page, and the means of all test sets in its details.
+///
+/// A sweep runs the same variants (models with their settings) on several test sets. Each test set has a full report in a
+/// subfolder, to which these pages link. A test set is *outdated* if its results were made with an earlier plan.
 package struct SweepDocument {
     package struct TestSet {
         package var name: String
@@ -14,6 +17,7 @@ package struct SweepDocument {
         }
     }
 
+    /// A test set that has been run.
     private struct Part {
         var testSet: String
         var pages: ReportPages
@@ -35,6 +39,7 @@ package struct SweepDocument {
     private let command: String?
     private let title: String
     private let parts: [Part]
+    /// The names of the test sets that have not been run yet.
     private let missing: [String]
     /// The number of the paper's table that a test set fills, by test set name.
     private let paperTables: [String: Int]
@@ -57,7 +62,7 @@ package struct SweepDocument {
         }
         missing = testSets.filter { $0.pages == nil }.map(\.name)
 
-        // An outdated test set may have a variant of the same name with other settings.
+        // An outdated test set may have a variant of the same name with other settings, so it comes last.
         let ordered = parts.filter { $0.status != .outdated } + parts.filter { $0.status == .outdated }
         let all = ordered.flatMap(\.pages.report.content.variants).uniqued(by: \.id)
         variants = all.withShortTitles
@@ -106,7 +111,7 @@ package struct SweepDocument {
             try folder.writeIfChanged(renderer.renderDetails(details), as: name, in: .markdown)
         }
         try folder.writeTables(of: page.tableDocument, formats: formats)
-        // An edited page has taken a copy of its chart by now.
+        // The chart is written after the page. If the user had edited that, it has been set aside with a copy of its old chart.
         if let chart { try folder.writeIfChanged(chart.svg, as: chart.path, in: .charts) }
         if formats.contains(.html) {
             let renderer = try HTMLRenderer(title: title) { [url = folder.url] in
@@ -152,9 +157,12 @@ package struct SweepDocument {
     /// - Parameter name: nil on the page of a single test set.
     private func part(named name: String?) -> Part { parts.first { $0.name == name } ?? parts[0] }
 
+    /// The targets of the first page's links. With a single test set, the details are those in its subfolder.
+    ///
     /// - Parameters:
-    ///   - page: the name of a test set's first page.
-    ///   - ofTestSet: the name of its details.
+    ///   - details: the address of the sweep's own details.
+    ///   - page: the file name of a test set's first page, in its subfolder.
+    ///   - ofTestSet: the file name of a test set's details, in its subfolder.
     private func links(details: String, page: String, ofTestSet: String) -> FirstPage.Links {
         let onlyPart = hasOneTestSet ? parts[0] : nil
         return FirstPage.Links(
@@ -187,16 +195,10 @@ package struct SweepDocument {
                 context.countPhraseInFull, failed > 0 ? CountText.text(failed, "failure") : nil,
                 part.status.caution,
             ]
-            guard let conclusion = conclusion(of: context)?.spans else {
-                return [
-                    .link(part.name, to: link(part.testSet)),
-                    .text(": \(facts.compactMap(\.self).joined(separator: "; "))."),
-                ]
-            }
-            return [
-                .link(part.name, to: link(part.testSet)),
-                .text(": \(facts.compactMap(\.self).joined(separator: "; ")). "),
-            ] + conclusion
+            let name = Span.link(part.name, to: link(part.testSet))
+            let sentence = ": \(facts.compactMap(\.self).joined(separator: "; "))."
+            guard let conclusion = conclusion(of: context)?.spans else { return [name, .text(sentence)] }
+            return [name, .text(sentence + " ")] + conclusion
         }
         var document = Document(
             [.heading(1, title)] + notices + [.heading(2, "Means")] + results + settings
@@ -229,6 +231,7 @@ package struct SweepDocument {
             "\(noun.withCapital)s are ranked within each test set.",
             Table.texts(noun.withCapital) + levels.map(\.column), [])
         if columns.count <= Self.mostColumns {
+            // A row for each variant, and a column for each metric and test set. Columns of the same metric are neighbours.
             let ordered = columns.grouped(by: \.metric.id).flatMap(\.self)
             table.columns += Table.numbers(
                 ordered.map { "\($0.metric.titleWithUnit), \($0.part.name)" })
@@ -236,6 +239,7 @@ package struct SweepDocument {
                 names(variant) + ordered.map { $0.part.context.cell($0.metric, variant) }
             }
         } else {
+            // A row for each test set and variant, and a column for each metric.
             let metrics = columns.map(\.metric).uniqued(by: \.id)
             table.columns =
                 [.testSets] + table.columns

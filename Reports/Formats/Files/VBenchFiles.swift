@@ -6,9 +6,10 @@ import Statistics
 /// `…_eval_results.json` and `…_full_info.json` in VBench's format, one pair per variant. VBench's scripts can read
 /// them.
 ///
-/// Results are `{dimension: [score, [{"video_path": …, "video_results": …}, …]]}`, with the means of every movement in
-/// between for camera motion. Scores are averaged as in VBench; see `VBenchValues`. The long protocol has files of its own. The information is
-/// `[{"prompt_en": …, "dimension": […], "video_list": […]}, …]`, an entry for every sample.
+/// A *dimension* is VBench's word for a metric. Results are `{dimension: [score, [{"video_path": …, "video_results": …}, …]]}`.
+/// Camera motion has the mean of each movement between the score and the videos. Scores are averaged as in VBench; see
+/// `VBenchValues`. The information is `[{"prompt_en": …, "dimension": […], "video_list": […]}, …]`, with an entry for each
+/// sample. VBench-Long, the *mode* for long videos, gets files of its own.
 ///
 /// Source: VBench, `vbench/__init__.py`, `scripts/cal_final_score.py`. Differs: movements without a video are null
 /// instead of `NaN`, which is no JSON.
@@ -18,7 +19,7 @@ package struct VBenchFiles: Sendable {
     private let samples: [String: Sample]
     private let labels: [String: SemanticLabels]
 
-    /// VBench's names of the dimensions, with the metrics that are computed as its are.
+    /// VBench's name of each dimension, with the id of our metric that is computed in the same way.
     package static let dimensions: KeyValuePairs = [
         "subject_consistency": "subject_consistency", "background_consistency": "background_consistency",
         "temporal_flickering": "temporal_flickering", "motion_smoothness": "motion_smoothness",
@@ -57,6 +58,8 @@ package struct VBenchFiles: Sendable {
 
     private var exports: [Export] {
         let modes = VBenchDimension.Mode.allCases
+        // For each mode, the id of the metric that fills each dimension. The report chooses it for the dimensions of
+        // `VBenchDimension.all`. The others exist only in the short mode, with the metric of `dimensions`.
         let metrics = modes.map { mode in
             Self.dimensions.map { name, shortMetric in
                 let dimension = VBenchDimension.all.first { $0.name == name }
@@ -150,13 +153,14 @@ package struct VBenchFiles: Sendable {
     /// the files that they stand for. Where samples share a prompt, and for long ones, the sample's name takes its place.
     package func officialNames() -> [(path: String, file: String)] {
         let prompts = samples.compactMapValues(\.prompt)
-        let samples = Dictionary(grouping: prompts, by: \.value)
+        let samplesByPrompt = Dictionary(grouping: prompts, by: \.value)
         return report.content.variants.enumerated().flatMap { position, variant in
             let videosBySample = Dictionary(
                 grouping: videos.filter { $0.key.variantID == variant.id }, by: \.key.sample)
             return videosBySample.sorted { $0.key < $1.key }.flatMap { sample, videos in
+                // A file name has at most 255 bytes, of which the number and the extension need some.
                 let prompt = prompts[sample].flatMap {
-                    samples[$0]?.count == 1 && $0.utf8.count < 240 ? $0 : nil
+                    samplesByPrompt[$0]?.count == 1 && $0.utf8.count < 240 ? $0 : nil
                 }
                 let name = (prompt ?? sample).replacing("/", with: "_")
                 return videos.sorted { $0.key < $1.key }.enumerated().map { index, video in
@@ -183,6 +187,7 @@ package struct VBenchFiles: Sendable {
     private func result(_ video: VBenchValues.Video, _ dimension: String) -> JSONObject {
         let score = video.score
         let value = video.value
+        // The number of frames or pairs of frames that the value is the mean of.
         let terms = Double(score.terms ?? 1)
         // VBench's files have the mean of imaging quality on a scale to 1 and the videos on one to 100.
         let scale = dimension == "imaging_quality" ? 100.0 : 1
@@ -227,6 +232,7 @@ package struct VBenchFiles: Sendable {
 
     private func path(_ video: ReportContent.VideoKey) -> String { videos[video] ?? video.sample }
 
+    /// The entries of `…_full_info.json`: each sample with its prompt, its videos and the dimensions that it was scored in.
     private func information(_ export: Export) -> [JSONObject] {
         let variantID = export.variant.id
         var dimensions: [String: [String]] = [:]

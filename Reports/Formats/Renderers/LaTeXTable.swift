@@ -2,6 +2,9 @@
 ///
 /// The first sentence of the caption stands above the table, and the rest below. Long text wraps, and headings are wrapped to
 /// the width of their numbers. Columns that do not fit continue in a tabular below, and long tables continue in further floats.
+///
+/// LaTeX is not run, so all widths are estimated from the letters. A cell's *remarks* follow its number, such as a mark or an
+/// interval. A *title* row is a single cell across all columns.
 struct LaTeXTable {
     private let table: Table
     private let columns: [Column]
@@ -9,6 +12,7 @@ struct LaTeXTable {
     /// The first words of a table file. They must never change, because they identify the files of earlier reports.
     static let mark = "% Made by i2vbench;"
 
+    /// The lines of a table that fit on one page.
     private static let pageRows = 40
     /// Width of the text of LaTeX's `article`, in points.
     private static let textWidth = 345.0
@@ -26,21 +30,27 @@ struct LaTeXTable {
         columns = table.columns.enumerated().map { index, head in Column(head, rows.map { $0[index] }) }
     }
 
-    var float: LaTeXRenderer.Float {
+    /// The largest type in which the table fits the text, or else `widest`, or else the smallest type. A table with a cell of
+    /// more than 60 letters counts as prose, and is set in `\footnotesize` at most.
+    private var fittingSize: Size {
         let hasProse = columns.contains { $0.letters > 60 }
         let sizes = Size.all[(hasProse ? 2 : 0)...]
         func size(within points: Double) -> Size? {
             sizes.first { width(Array(columns.indices), at: $0) <= points }
         }
-        let size =
-            size(within: table.width?.points ?? Self.textWidth) ?? size(within: widest)
+        return size(within: table.width?.points ?? Self.textWidth) ?? size(within: widest)
             ?? Size.all[Size.all.count - 1]
+    }
+
+    var float: LaTeXRenderer.Float {
+        let size = fittingSize
         let title = table.title.map(\.plain).joined()
         let notes = [table.details, table.note].map(LaTeXText.inline).filter { $0.contains { $0 != " " } }
             .map { "\n  \\par\\smallskip\\parbox{\\linewidth}{\\footnotesize\\raggedright \($0)}" }.joined()
         // With a star, a table is as wide as the page where an article has two columns.
         let points = width(Array(columns.indices), at: size)
         let kind = label != nil && min(points, widest) > PageWidth.column.points ? "table*" : "table"
+        // In `report.tex`, a table stays at its place in the text. In a paper, it floats to the top of a page.
         let placement = label == nil ? "H" : "t"
         let floats = parts(at: size).enumerated().map { number, tabulars in
             let isFirst = number == 0
@@ -98,11 +108,13 @@ struct LaTeXTable {
                 case .centre: "c"
                 case .trailing: "r"
                 }
+            // An em of remarks counts as two letters.
             letters = cells.map { $0.plain.count + Int(2 * $0.remarks.ems) }.max() ?? 0
             heading = [head.title]
             if head.alignment != .leading, head.latex == nil {
                 heading = Self.lines(head.title, letters: max(letters, 10))
             }
+            // Bold type is taken to be 15 % wider.
             let widths = cells.map { cell in
                 cell.spans.reduce(cell.remarks.ems) { sum, span in
                     let isBold = if case .strong = span { true } else { cell.emphasis == .best }
@@ -157,6 +169,9 @@ struct LaTeXTable {
 
     /// Returns the width in points of a column whose text wraps, or nil for any other. It gets its share of the width that the
     /// other columns leave, and at most what one line needs.
+    ///
+    /// Shares are in proportion to the letters of the longest cells, of which at most 90 count. A share is at least 30 % of the
+    /// text's width, and no column is narrower than its longest word.
     private func wrappedWidth(_ column: Int, at size: Size) -> Double? {
         guard let text = columns[column].text else { return nil }
         let fixedWidth = columns.reduce(0) { $0 + ($1.text == nil ? $1.width * size.em : 0) + 2 * size.gap }
@@ -179,7 +194,7 @@ struct LaTeXTable {
             }
             groups[groups.count - 1].append(column)
         }
-        /// The number of lines of each row after wrapping.
+        // The number of lines of each row after wrapping. A fifth is added, since wrapped lines are not filled to their ends.
         let heights = table.rows.map { row in
             columns.indices.reduce(1) { most, column in
                 guard let wrappedWidth = wrappedWidth(column, at: size) else { return most }
@@ -288,7 +303,7 @@ extension Span {
 }
 
 extension Table.Remarks {
-    /// Margins and counts are set smaller than the number.
+    /// The width in ems. Intervals and counts take half an em for each character, at three quarters of the size.
     fileprivate var ems: Double {
         let length = margin.map { $0.text.count - 1 } ?? 0
         return (signs + other).ems + 0.75 * 0.5 * Double(length + countText.count)

@@ -1,6 +1,10 @@
 import Analysis
 
 /// A table as papers print it: one `tabular` with `booktabs` rules, in the largest type that fits.
+///
+/// LaTeX is not run. The width is estimated from the character widths of Times, for each `Layout` until one fits. Numbers are
+/// aligned at their decimal points with invisible text (`Padding`). The *key columns* are those on the left that identify a row:
+/// its name, or its values of the varied settings. A cell's *remarks* follow its number, such as a mark or an interval.
 struct PlainLaTeXTable {
     /// A font size and spacing with which the table may be typeset.
     private struct Layout {
@@ -54,20 +58,28 @@ struct PlainLaTeXTable {
         }
     }
 
-    var float: LaTeXRenderer.Float {
+    /// Chooses the layout, and whether the table takes one column of the page or its full width. Unless the user has chosen the
+    /// width, one column is taken if the table fits there in type of at least 8 points.
+    private var layoutAndRoom: (layout: Layout, room: PageWidth) {
         let fitsColumn = layout(within: .column).map { $0.size >= 8 } == true
         let room = table.width ?? (fitsColumn ? .column : .full)
         // Without a chosen width, a table that needs more than one column of CVPR's style should also fit NeurIPS's page, which
         // is narrower than CVPR's full width.
-        let neuripsLayout = table.width == nil && !fitsColumn ? layout(within: .neurips) : nil
-        let fitting = neuripsLayout ?? layout(within: room) ?? Layout.all[Layout.all.count - 1]
-        let layout = withFewestLines(fitting, within: neuripsLayout == nil ? room : .neurips)
+        if table.width == nil, !fitsColumn, let neuripsLayout = layout(within: .neurips) {
+            return (withFewestLines(neuripsLayout, within: .neurips), room)
+        }
+        let fitting = layout(within: room) ?? Layout.all[Layout.all.count - 1]
+        return (withFewestLines(fitting, within: room), room)
+    }
+
+    var float: LaTeXRenderer.Float {
+        let (layout, room) = layoutAndRoom
         let caption =
             table.latexForms.title(otherwise: table.title.map(\.plain).joined())
             + LaTeXText.caption(table.details.map(\.plain).joined())
 
         let note = LaTeXText.inline(table.note).drop { $0 == " " }
-        // Most papers load a check mark, but the table must not need that package.
+        // `\checkmark` comes from a package that a paper may not load. A table that uses it provides a fallback below.
         let tabular = tabular(layout)
         let body = tabular.replacing("$\\checkmark$", with: "\\checkmark{}")
         let lines = [
@@ -108,14 +120,17 @@ struct PlainLaTeXTable {
 
     // MARK: - What fits
 
+    /// The first layout that fits with the allowance to spare, or else the first that just fits; nil if none does.
     private func layout(within room: PageWidth) -> Layout? {
-        for size in Layout.all.grouped(by: \.size) {
-            if let roomy = size.first(where: { width($0) * Self.allowance <= room.points }) { return roomy }
+        for layoutsOfSize in Layout.all.grouped(by: \.size) {
+            if let roomy = layoutsOfSize.first(where: { width($0) * Self.allowance <= room.points }) {
+                return roomy
+            }
         }
         return Layout.all.first { width($0) <= room.points }
     }
 
-    /// Gives the spare room to the headings.
+    /// Uses spare room to set the headings in one line, or else in two. The gaps may shrink to 4 points for that.
     private func withFewestLines(_ layout: Layout, within room: PageWidth) -> Layout {
         for lines in 1...2 {
             for gap in [layout.gap, min(layout.gap, 4)] {
@@ -135,11 +150,14 @@ struct PlainLaTeXTable {
         guard column.alignment != .leading else { return [title] }
         // An arrow stays beside its word.
         let words = title.replacing(#/ (?=[↑↓])/#, with: "\u{A0}").split(separator: " ").map(String.init)
+        // Start as narrow as the longest word, but at least 3.5 ems, and widen until the heading has few enough lines.
         var widest = max(3.5, words.map { TimesWidth.ems($0) }.max() ?? 0)
         while Self.wrap(words, to: widest).count > layout.lines { widest += 0.5 }
         return Self.wrap(words, to: widest)
     }
 
+    /// Breaks words into lines. A line of fewer than four characters always takes the next word, too.
+    ///
     /// - Parameter widest: in ems.
     private static func wrap(_ words: [String], to widest: Double) -> [String] {
         words.reduce(into: []) { lines, word in
@@ -151,6 +169,7 @@ struct PlainLaTeXTable {
         }
     }
 
+    /// The estimated width of the table, in points.
     private func width(_ layout: Layout) -> Double {
         let columns = table.columns.indices.map { index in
             let titles = heading(index, layout).map { TimesWidth.ems($0) * layout.size }
@@ -164,7 +183,7 @@ struct PlainLaTeXTable {
             }
             return (titles + cells).reduce(0, max) + 2 * layout.gap
         }
-        // The estimate may be too low by a point or two.
+        // The outer edges have no gap. Two points are added, because the estimate may be too low by that much.
         return groups.reduce(2 - 2 * layout.gap) { sum, group in
             let title = TimesWidth.ems(group.title ?? "") * layout.size + 2 * layout.gap
             return sum + max(title, columns[group.columns].reduce(0, +))
@@ -174,6 +193,7 @@ struct PlainLaTeXTable {
     private static func width(of cell: Table.Cell, _ layout: Layout) -> Double {
         let isCode = cell.spans.contains { if case .code = $0 { true } else { false } }
         let isBold = cell.emphasis == .best || cell.spans.contains(.strong(cell.plain))
+        // Every character of the typewriter font is 0.6 em wide.
         let text =
             isCode
             ? 0.6 * Double(cell.plain.count) : TimesWidth.ems(LaTeXText.withMinus(cell.plain), isBold: isBold)
@@ -185,7 +205,8 @@ struct PlainLaTeXTable {
         LaTeXText.withMinus(cell.remarks.spread + cell.remarks.countText)
     }
 
-    /// How many columns the first cell of a row takes: all for a title, and those of the levels for a name without any.
+    /// How many columns the first cell of a row takes. A title takes all, and a name takes all key columns if the others are
+    /// empty.
     private func span(inRow index: Int) -> Int {
         guard !table.isTitle(index) else { return table.columns.count }
         let keys = table.rows[index].prefix(table.keyColumns ?? 1)
@@ -201,10 +222,12 @@ struct PlainLaTeXTable {
             heading(index, layout).map { table.columns[index].latex ?? LaTeXText.escaped($0) }
         }
         let height = headings.map(\.count).max() ?? 1
+        // Headings are aligned at the bottom, so a shorter one starts with empty lines.
         let header = (0..<height).map { line in
             row(
-                headings.map {
-                    line < height - $0.count ? "" : $0[line - height + $0.count]
+                headings.map { heading in
+                    let emptyLines = height - heading.count
+                    return line < emptyLines ? "" : heading[line - emptyLines]
                 })
         }
         let body = table.rows.indices.map { index in
@@ -231,16 +254,18 @@ struct PlainLaTeXTable {
     }
 
     private static func paddings(of cells: [Table.Cell], isKey: Bool) -> [Padding] {
-        func integer(_ cell: Table.Cell) -> Int { cell.plain.prefix { $0 != "." }.count(where: \.isNumber) }
+        func integerDigits(_ cell: Table.Cell) -> Int {
+            cell.plain.prefix { $0 != "." }.count(where: \.isNumber)
+        }
         func fraction(_ cell: Table.Cell) -> String { String(cell.plain.drop { $0 != "." }) }
         func widest(_ texts: [String]) -> String {
             texts.max { TimesWidth.ems($0) < TimesWidth.ems($1) } ?? ""
         }
         let numbers = cells.filter { Double($0.plain) != nil }
-        // Levels such as 4 and 7.5 are names, and stay centred.
+        // In a key column, settings with different numbers of decimals, such as 4 and 7.5, are like names, and stay centred.
         if isKey, Set(numbers.map(fraction).map(\.count)).count > 1 { return cells.map { _ in Padding() } }
 
-        let digits = numbers.map(integer).max() ?? 0
+        let digits = numbers.map(integerDigits).max() ?? 0
         let decimals = widest(numbers.map(fraction))
         let mark = widest(cells.map(\.remarks.other))
         let deviation = widest(cells.filter { $0.remarks.deviation != nil }.map(\.remarks.spread))
@@ -249,7 +274,7 @@ struct PlainLaTeXTable {
             var padding = Padding()
             guard Double(cell.plain) != nil else { return padding }
             if hasNegatives, !cell.plain.hasPrefix("-") { padding.before = "−" }
-            padding.before += String(repeating: "0", count: digits - integer(cell))
+            padding.before += String(repeating: "0", count: digits - integerDigits(cell))
             padding.after = String(decimals.dropFirst(fraction(cell).count))
             if cell.remarks.other.isEmpty { padding.after += mark }
             padding.remarks = String(deviation.dropFirst(smallRemarks(of: cell).count))
@@ -259,6 +284,7 @@ struct PlainLaTeXTable {
 
     private func cell(row: Int, column: Int) -> String {
         func phantom(_ latex: String) -> String { latex.isEmpty ? "" : "\\phantom{\(latex)}" }
+        // The interval, deviation and count are set in small type, so they are taken out of the cell and appended.
         var large = table.rows[row][column]
         let small = Self.inSmallType(Self.smallRemarks(of: large))
         large.remarks.margin = nil

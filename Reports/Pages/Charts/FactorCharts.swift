@@ -1,7 +1,11 @@
 import Analysis
 import Statistics
 
-/// The variants that differ only in the factors of a chart's axes.
+// Charts of one metric over the settings that an experiment varies. A factor is such a setting, for example `steps`, and a level
+// is one of its values, for example 25. A variant is a model with one level of each factor.
+
+/// The variants that differ only in the factors of a chart's axes. In a chart over `steps`, those with `cfg` 5 are one slice, and
+/// those with `cfg` 7.5 another.
 private struct Slice {
     /// The levels of the other factors, in words; empty if there are none.
     var title: String
@@ -54,8 +58,8 @@ extension Factor {
 /// One metric over the levels of an ordered factor: a line for each combination of the others. A model without the factor is a
 /// horizontal line.
 ///
-/// The bars are the intervals of the paired differences from the baseline, or else from the best variant. A bar misses the level
-/// of that variant exactly if the difference is significant.
+/// The bars are the intervals of the paired differences from the baseline, or else from the best variant. That variant is the
+/// *reference*, and its value is drawn as a grey line. A bar misses that line exactly if the difference is significant.
 struct FactorCurve: Drawing {
     private struct Point {
         var variant: String
@@ -103,17 +107,18 @@ struct FactorCurve: Drawing {
         let positions = factor.positionsOnAxis
         let reference = Self.reference(in: metric, report)
         let hasVideoScores = !report.content.setValues.contains { $0.metric == metric.id }
+        /// The interval of the difference from the reference, shifted by the reference's mean so that it fits the chart's axis.
         func pairedInterval(of variant: String) -> ClosedRange<Double>? {
             guard hasVideoScores, let reference, reference.variantID != variant,
                 let test = report.test(VariantContrast(variant, against: reference.variantID), metric),
                 test.isTested,
                 let interval = test.intervalOfVerdict
             else { return nil }
-            let level = reference.summary.mean
-            return (level + interval.lower) * metric.scale...(level + interval.upper) * metric.scale
+            let mean = reference.summary.mean
+            return (mean + interval.lower) * metric.scale...(mean + interval.upper) * metric.scale
         }
         let slices = Slice.all(along: [factor], in: report.design)
-        let all = slices.map { slice in
+        let allLines = slices.map { slice in
             let ids = Dictionary(slice.variants.map { ($0.levels[factor.name], $0.id) }) { first, _ in first }
             let points = zip(factor.levels, positions).compactMap { level, position -> Point? in
                 guard let id = ids[level.name],
@@ -127,8 +132,9 @@ struct FactorCurve: Drawing {
             }
             return Line(title: slices.count > 1 ? slice.title : slice.variants[0].model, points: points)
         }.filter { !$0.points.isEmpty }
-        guard all.contains(where: { $0.points.count > 1 }) else { return nil }
-        let others = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap { variant in
+        guard allLines.contains(where: { $0.points.count > 1 }) else { return nil }
+        let allConstants = report.design.variants.filter { $0.levels[factor.name] == nil }.compactMap {
+            variant in
             let name = report.design.titles[factor.name] ?? factor.name
             let fixed = variant.fixed[factor.name].map { " (\(name) \($0))" } ?? ""
             return report.aggregates.group(variantID: variant.id, metric: metric.id).map {
@@ -138,14 +144,16 @@ struct FactorCurve: Drawing {
             }
         }
 
-        // Each line needs a colour. Neither kind may take them all.
+        // Each line and constant needs a colour, and up to half of the colours are reserved for constants. Of too many lines, the
+        // one with the reference is kept, and then those whose values vary most.
         let colours = ChartStyle.light.count
-        lines = all.keepingLargest(colours - min(others.count, colours / 2)) { line in
+        let reservedColours = min(allConstants.count, colours / 2)
+        lines = allLines.keepingLargest(colours - reservedColours) { line in
             let values = line.points.map(\.value)
             let hasReference = line.points.contains { $0.variant == reference?.variantID }
             return hasReference ? .infinity : (values.max() ?? 0) - (values.min() ?? 0)
         }
-        constants = Array(others.prefix(colours - lines.count))
+        constants = Array(allConstants.prefix(colours - lines.count))
 
         let tests = lines.flatMap(\.points).compactMap { point in
             reference.flatMap { report.test(VariantContrast(point.variant, against: $0.variantID), metric) }
@@ -164,7 +172,7 @@ struct FactorCurve: Drawing {
         }
         if !constants.isEmpty { parts.append("dashed: not varied") }
         let shown = lines.count + constants.count
-        let total = all.count + others.count
+        let total = allLines.count + allConstants.count
         if shown < total { parts.append("the \(shown) steepest of \(total) lines") }
         subtitle = ChartSubtitle(parts.joined(separator: "; "), labels: labels)
     }
@@ -223,9 +231,11 @@ struct FactorCurve: Drawing {
         }
         let first = points.map(\.position).min() ?? 0
         let span = (points.map(\.position).max() ?? 1) - first
+        // The outermost points stay 30 pixels inside the plot.
         func x(_ point: Point) -> Double {
             left + 30 + (point.position - first) / max(span, .leastNonzeroMagnitude) * (right - left - 60)
         }
+        // Every level gets a tick, but a label only if it keeps 6 pixels from the previous one.
         var labelEnd = -Double.infinity
         for point in points.uniqued(by: \.level).sorted(by: { $0.position < $1.position }) {
             let text = point.tick
@@ -269,6 +279,7 @@ struct FactorHeatMap: Drawing {
     /// Unscaled means, by row and column.
     private let values: [[Double?]]
 
+    /// The height above the cells, for the headings, in pixels.
     private static let top = 104.0
 
     /// Returns nil if fewer than two cells have a value.
@@ -311,6 +322,7 @@ struct FactorHeatMap: Drawing {
         canvas.text(names.title(of: rows), x: left - 10, y: Self.top - 8, anchor: .end, style: .strong)
         canvas.text(names.title(of: columns), x: left, y: Self.top - 28, style: .strong)
         let widest = columns.levels.map { ChartStyle.width(of: $0.name) + 6 }.max() ?? 0
+        // If the labels are wider than the cells, only every second, third, … column gets one.
         let labelStep = max(1, Int((widest / width).rounded(.up)))
         for (index, level) in columns.levels.enumerated() where index.isMultiple(of: labelStep) {
             canvas.text(
@@ -325,7 +337,7 @@ struct FactorHeatMap: Drawing {
             for case (let column, let value?) in values[row].enumerated() {
                 let x = left + Double(column) * width
                 let fraction = range > 0 ? (value - lowest) / range : 0.5
-                // Text stays readable on the strongest colour.
+                // The opacity goes from 0.06 for the worst value to 0.6 for the best, on which text is still readable.
                 let opacity = 0.06 + 0.54 * (metric.direction == .lower ? 1 - fraction : fraction)
                 canvas.rectangle(
                     x: x, y: y, width: max(width - 1, width / 2), height: height - 1,

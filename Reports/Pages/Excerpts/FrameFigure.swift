@@ -3,6 +3,9 @@ import Analysis
 /// The qualitative figure of a paper: for each sample its prompt, and a row for each variant with the input image and frames.
 ///
 /// The images are files of their own, and the texts are set by the document.
+///
+/// In LaTeX, a *tile* is one image, and a *band* is a strip across the figure with one or two samples side by side. The *label*
+/// is the column on the left with the names of the variants.
 package struct FrameFigure: Excerpt {
     package struct Image {
         /// Encodes it with at most so many pixels across.
@@ -156,14 +159,17 @@ extension FrameFigure {
             func points(_ text: String) -> Double { 1.12 * Self.fontSize * TimesWidth.ems(text) }
             let words = figure.variants.flatMap { $0.split(separator: " ").map(String.init) }
             let longestName = figure.variants.map(points).max() ?? 0
+            // The label has room for the longest word, and for whole names of up to 44 points, but at most 30 % of the width.
             label = min(0.3 * width.points, max(words.map(points).max() ?? 0, min(longestName, 44))).rounded(
                 .up)
 
             let columns = Double(samples.map(\.columns.count).max() ?? 1)
+            /// The width of a tile that fills the band. One point is left spare, and 3 points follow the label.
             func tile(samplesInBand count: Double, label: Double) -> Double {
                 (width.points - 1 - label - 3 - (count - 1) * Self.gapBetweenSamples) / (count * columns)
                     - Self.gap
             }
+            // Two samples stand side by side if their tiles are then still 38 points wide.
             let perBand = samples.count > 1 && tile(samplesInBand: 2, label: label) >= 38 ? 2 : 1
             bands = stride(from: 0, to: samples.count, by: perBand).map {
                 Array($0..<min($0 + perBand, samples.count))
@@ -184,6 +190,7 @@ extension FrameFigure {
                     return sum + (titleLines + 2) * lineHeight + rows.reduce(0, +)
                 }
             }
+            // Shrink the tiles until the figure fits on a page, but not below the smallest size.
             var tileWidth = max(Self.smallestTile / 2, widest)
             while tileWidth > Self.smallestTile,
                 height(tile: tileWidth, label: label, bands: bands) > PageWidth.tallest
@@ -198,6 +205,8 @@ extension FrameFigure {
         var files: [String: String] = [:]
         for image in images { files[image.path] = images.first { $0.bytes == image.bytes }?.path }
         let total = (options.width ?? (samples.count > 1 ? .full : .column)).points
+        // All widths are multiples of `\frameunit`. It is 1 pt, or less if the line is narrower than planned, so that the figure
+        // shrinks to fit.
         let opening = [
             "% The images lie beside this file, wherever the paper includes it from.",
             "\\def\\framefolder{}\\ifdefined\\CurrentFilePath\\edef\\framefolder{\\CurrentFilePath/}\\fi",
@@ -212,7 +221,9 @@ extension FrameFigure {
         return (opening + [bands.joined(separator: "\n\\medskip\n")]).joined(separator: "\n")
     }
 
-    /// Each line is a row of boxes of fixed widths, so that the images stand in columns.
+    /// Renders one band. Each line is a row of boxes of fixed widths, so that the images stand in columns.
+    ///
+    /// - Parameter files: the file to include for each image's path.
     private func latex(band: [Int], _ grid: Grid, _ files: [String: String], _ options: ExcerptOptions)
         -> String
     {

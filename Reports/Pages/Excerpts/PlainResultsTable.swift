@@ -3,7 +3,9 @@ import Analysis
 /// The means as a paper prints them: a row for each variant, its levels, and a group of columns for each test set.
 ///
 /// A level is a variant's value of something that the experiment varies, such as ✓ for FrameInit or `10` for `steps`. A measure
-/// is one metric of one test set. Quoted rows are copied from other papers, and come before ours.
+/// is one metric of one test set. Quoted rows are copied from other papers, and come before ours. A *part* of the results is one
+/// test set. The *selection* is the user's choice of rows, columns and names, and a variant *competes* unless it is real videos
+/// or a control.
 struct PlainResultsTable {
     /// A column of numbers.
     private struct Values {
@@ -27,7 +29,8 @@ struct PlainResultsTable {
         self.results = results
         self.name = name
         let shown = Set(results.parts.flatMap(\.context.content.variants).map(\.id))
-        // An ablation compares its own rows, even if the baseline of the experiment is a rival.
+        // The closure says which variants the marks may refer to. The table `ablation` compares its own rows, even if the
+        // experiment's baseline is another model.
         let main = MainTable(whole: results.sources, design: results.design) { variant in
             name != "ablation" || shown.contains(variant.id) || results.wholeDesign.isInAblation(variant.id)
         }
@@ -90,6 +93,7 @@ struct PlainResultsTable {
             ? "Ablation" : "Results"
         let title = "\(subject) on \(Phrase.list(results.parts.map(\.name)))."
         var table = Table(name, title, "", columns, rows)
+        // One rule follows the quoted rows, if there are any, and others set real videos and controls apart.
         table.groupStarts = ([0] + variants.groupStarts).map { $0 + quotedNames.count }.filter { $0 > 0 }
         table.keyColumns = columns.count
         return table
@@ -108,7 +112,8 @@ struct PlainResultsTable {
             hasLevels(variant) ? selection.names.variants[variant.id] : nil
         }
         let isRenamed = variants.contains { newName($0) != nil }
-        // The titles of the other rows would show a hidden factor.
+        // A variant's title spells out its levels. It is kept if there are no level columns or the user has renamed a row, unless
+        // the user has hidden a factor, which the titles would reveal.
         let levelsCanReplaceTitles = !levels.isEmpty && !isRenamed
         guard levelsCanReplaceTitles || !selection.hiddenFactors.isEmpty else { return titles }
 
@@ -116,9 +121,11 @@ struct PlainResultsTable {
             guard hasLevels(variant) else { return variant.title }
             return newName(variant) ?? results.wholeDesign.variant(variant.id)?.model ?? variant.title
         }
+        // Models and levels together must tell all rows apart.
         let keys = zip(variants, models).map { variant, model in [model] + levels.map { $0.texts[variant.id] }
         }
         guard Set(keys).count == keys.count else { return titles }
+        // If all rows are of one model, whose name the user has not set, a column of names would say nothing.
         let competing = Set(zip(variants, models).filter(\.0.competes).map(\.1))
         let hasOneModel = competing.count == 1 && quotedNames.isEmpty
         if hasOneModel, !isRenamed, selection.names.models.isEmpty, !levels.isEmpty { return nil }
@@ -207,7 +214,7 @@ struct PlainResultsTable {
             warnings.append("no variant has a time; only generated videos are timed")
         }
 
-        // Papers print the same metric as 0.29 or as 29.
+        // Papers print the same metric as 0.29 or as 29. Warn if a quoted value is at most 1, while all of ours print above 10.
         for part in results.parts {
             for metric in measures(of: part).map(\.metric) where metric.scale == 100 {
                 let lowest = variants.compactMap { part.context.grid[$0.id, metric]?.mean }.min() ?? 0

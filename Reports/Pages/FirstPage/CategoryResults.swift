@@ -51,25 +51,33 @@ struct CategoryResults {
         let metrics = testSet.metrics.filter(testSet.context.videoMetrics.contains)
         columns = metrics.flatMap { metric in testSet.changes(in: metric).compactMap { column(metric, $0) } }
         if columns.isEmpty {
+            // There are no differences to show, as with a single model, so the columns hold the scores themselves.
             columns = metrics.flatMap { metric in testSet.competitorIDs.compactMap { column(metric, of: $0) }
             }
         }
         columns = columns.map(onCommonSamples)
+        findDistinctCategories(shownMetricCount: metrics.count)
+    }
+
+    /// Fills in `pValues` and `distinct` of every column.
+    private mutating func findDistinctCategories(shownMetricCount: Int) {
         let tests = columns.map(pValues)
-        let testCount = Double(tests.reduce(0) { $0 + ($1.count == 2 && isSplitInTwo ? 1 : $1.count) })
+        let testCounts = tests.map { $0.count == 2 && isSplitInTwo ? 1 : $0.count }
+        let testCount = Double(testCounts.reduce(0, +))
         // The correction also covers the metrics that the page does not show, because it has chosen among all. A single model
         // has no other tests, so the categories get the test set's whole error rate.
-        let shownFraction = Double(metrics.count) / Double(max(1, testSet.context.videoMetrics.count))
+        let shownFraction = Double(shownMetricCount) / Double(max(1, testSet.context.videoMetrics.count))
         let errorShare =
             testSet.context.report.ranking?.evidence.shares[.categories] ?? 1
             / Double(testSet.content.testSetCount)
         for index in columns.indices {
             columns[index].pValues = tests[index].mapValues { $0 * testCount / (errorShare * shownFraction) }
             let column = columns[index]
+            // A category must be significant, and differ from the rest by more than the margin of equivalence.
             columns[index].distinct = column.pValues.filter { $0.value < Comparison.level }.keys
                 .sorted()
-                .filter { size(of: $0, in: column) > 1 }
-                .sorted { weight(of: $0, in: column) > weight(of: $1, in: column) }
+                .filter { distanceInMargins(of: $0, in: column) > 1 }
+                .sorted { interest(of: $0, in: column) > interest(of: $1, in: column) }
         }
     }
 
@@ -115,6 +123,7 @@ struct CategoryResults {
     private func pValues(_ column: Column) -> [String: Double] {
         guard !testSet.content.isSequential(column.metric.id) else { return [:] }
         let groups = testSet.content.sampleGroups
+        // Related samples of a category, such as clips of one video, are averaged and count as one.
         let groupedSamples = column.samples.grouped { [$0.category, groups[$0.name] ?? $0.name] }
         let test = RankSumTest(groupedSamples.map { Summary($0.map(\.value))?.mean ?? 0 })
         let indicesByCategory = Dictionary(grouping: groupedSamples.indices) {
@@ -145,7 +154,7 @@ struct CategoryResults {
     }
 
     /// The distance of a category from the others, in multiples of the metric's automatic margin.
-    private func size(of category: String, in column: Column) -> Double {
+    private func distanceInMargins(of category: String, in column: Column) -> Double {
         let others = mean(outside: category, in: column)
         return column.metric.size(
             of: (column.mean(in: category) ?? 0) - others,
@@ -154,7 +163,7 @@ struct CategoryResults {
     }
 
     /// Among distinct categories, the one with the largest change or the worst score is of most interest.
-    private func weight(of category: String, in column: Column) -> Double {
+    private func interest(of category: String, in column: Column) -> Double {
         let mean = column.mean(in: category) ?? 0
         return column.change == nil ? -column.metric.sign * mean : abs(mean)
     }
@@ -162,7 +171,7 @@ struct CategoryResults {
     /// The column with the largest significant difference between categories.
     private var distinctColumn: Column? {
         columns.filter { !$0.distinct.isEmpty }.max {
-            size(of: $0.distinct[0], in: $0) < size(of: $1.distinct[0], in: $1)
+            distanceInMargins(of: $0.distinct[0], in: $0) < distanceInMargins(of: $1.distinct[0], in: $1)
         }
     }
 
@@ -237,6 +246,7 @@ extension CategoryResults {
                 && column.change == leading.change
         }
         let usual = all.map(\.metric).usualFirst
+        // The closure gives each column a priority. The column of the default settings ranks with those that have a finding.
         return all.keepingLargest(Self.mostColumns) { column in
             if isLeading(column) { return .infinity }
             let isDefault = testSet.context.variantsByID[column.variantID]?.isDefault == true
@@ -330,7 +340,7 @@ extension CategoryResults {
 
     /// A table with more metrics than fit side by side is turned, so that the categories are its columns.
     private func fitted(_ table: Table) -> Table {
-        let metricColumns = table.columns.count - 2
+        let metricColumns = table.columns.count - 2  // The first two are "Category" and "Samples".
         guard metricColumns > Self.mostColumns else { return table }
         let categories = table.rows.map { $0[0].spans.map(\.plain).joined() }
         let rows = table.columns.indices.dropFirst().map { column in

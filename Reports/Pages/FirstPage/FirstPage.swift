@@ -10,6 +10,10 @@ import Analysis
 /// - One model has the table.
 ///
 /// Typical videos come before the chart. The categories and the set-up follow.
+///
+/// A *finding* is one line of the page, such as “Removing FrameInit worsens FVD”. A *claim* is the record of a test or fact
+/// behind a finding or a mark, for `report.json`. A *caveat* limits what the numbers mean. A *stand-in* is a small, demo or
+/// random model in place of the real one.
 package struct FirstPage {
     /// Where the page's links lead.
     struct Links {
@@ -88,6 +92,7 @@ package struct FirstPage {
         self.reproduction = reproduction
         table = MainTable(sources, design: design)
 
+        // Test sets share a table if they have the same metrics and variants. Those that the paper's tables show get none.
         func isOfPaper(_ context: ReportContext) -> Bool { reproduction?.covers(context) == true }
         let groups = sources.grouped { source -> [AnyHashable] in
             let context = source.context
@@ -103,23 +108,32 @@ package struct FirstPage {
         categories = testSets.upToDate.filter { !testSetsInPaperTables.contains($0.name) }.map(
             CategoryResults.init)
 
-        var lines: [Finding] = []
-        for testSet in testSets {
-            // The paper's table says why its rows cannot be tested.
-            let hasAnswers =
-                testSets.upToDate.contains { $0.name == testSet.name }
-                && (!testSetsInPaperTables.contains(testSet.name) || testSet.hasTests)
-            lines += (hasAnswers ? testSet.findings : testSet.problems).map { $0.placed(in: testSet.name) }
-        }
-        let motion = testSets.upToDate.motion(beside: lines)
-        lines = Finding.merged(lines)
-        if let motion { lines.insert(motion, at: 0) }
+        var lines = Self.findings(of: testSets, inPaperTables: testSetsInPaperTables)
         lines += categories.compactMap { $0.finding?.placed(in: $0.testSet.name) }
         let overall = [
             Self.status(of: testSets, names: names, missing: missing), reproduction?.finding,
         ]
         .compactMap(\.self)
         findings = Finding.outline(overall + lines, factors: design.factors)
+    }
+
+    /// The findings of all test sets, merged, after the finding about motion if there is one.
+    ///
+    /// - Parameter inPaperTables: the names of the test sets that the paper's tables show.
+    private static func findings(of testSets: [PageTestSet], inPaperTables: [String?]) -> [Finding] {
+        var lines: [Finding] = []
+        for testSet in testSets {
+            // An outdated test set contributes only its problems. So does one in the paper's tables in which nothing was tested,
+            // because that table already says why.
+            let hasAnswers =
+                testSets.upToDate.contains { $0.name == testSet.name }
+                && (!inPaperTables.contains(testSet.name) || testSet.hasTests)
+            lines += (hasAnswers ? testSet.findings : testSet.problems).map { $0.placed(in: testSet.name) }
+        }
+        let motion = testSets.upToDate.motion(beside: lines)
+        lines = Finding.merged(lines)
+        if let motion { lines.insert(motion, at: 0) }
+        return lines
     }
 
     /// The main effects of each factorial ablation.
@@ -197,7 +211,8 @@ package struct FirstPage {
 
     /// The first paragraph of the page: N, and what stands in for published models and networks.
     static func opening(_ testSets: [PageTestSet]) -> [Span] {
-        // The warning about demo weights says all there is to say about the demo model.
+        // The closure says which caveats to leave out. Those about stand-ins remain, except for the demo model, which the
+        // warning about demo weights covers.
         let caveats = testSets.caveats { !$0.isAboutStandIn || $0.kind == .found(.standIn(.demo)) }
         return introduction(testSets)
             + (caveats.isEmpty ? [] : [" ", .strong(caveats.joined(separator: " "))])
@@ -236,6 +251,7 @@ extension PageTestSet {
         // A custom metric has no official weights to differ from.
         let unofficial = metrics.filter { ($0.weights ?? .official) != .official && !$0.isExternal }
         let control = content.variants.first { $0.isControl == true }
+        // The control is the still image. Means against different cuts of the reference videos cannot be compared.
         let wonByControl = metrics.filter { metric in
             guard let control, let controlMean = mean(control.id, metric), metric.measuresQuality,
                 !context.report.isNoise(metric),

@@ -4,8 +4,11 @@ import Statistics
 // The legend below the main table, which explains its marks and arrows and states its caveats.
 //
 // A mark, such as ▲, is the verdict on a cell against the reference variant. A measure is one metric of one test set. A
-// confound is a difference other than quality, such as the frame rate, that has prevented a verdict.
+// confound is a difference other than quality, such as the frame rate, that has prevented a verdict. The competitors are the
+// variants that are tested, which excludes real videos and controls. `markedTestSets` also has the variants that the user has
+// hidden.
 extension MainTable {
+    /// The sentences that explain the arrows beside the metrics, and any scaling of their values.
     var directions: [String] {
         let metrics = measures.map(\.metric)
         let higher = metrics.filter { $0.direction == .higher }
@@ -75,7 +78,6 @@ extension MainTable {
     func markLegend(of measures: [Measure], unit: String, previous: String, isBrief: Bool = false) -> [String]
     {
         let used = Set(measures.flatMap { measure in variants.compactMap { mark(measure, $0) } })
-        let isSelected = testSets[0].context.report.selection.variants != nil
         let comparedTestSets = markedTestSets.filter { $0.competitorIDs.count > 1 && !$0.metrics.isEmpty }
         let margin = comparedTestSets.first?.sharedMargin(of: measures.map(\.metric))
         let meanings: [Mark: String] = [
@@ -90,21 +92,7 @@ extension MainTable {
         let explained = Mark.allCases.filter(used.contains).compactMap { mark in
             meanings[mark].map { "\(mark.rawValue)\u{A0}\($0)" }
         }
-        let references = comparedTestSets.grouped(by: \.reference).map { group in
-            let text =
-                switch group[0].reference {
-                case .previous: isSelected ? "the variant with one more component" : previous
-                case .baseline(let id): group[0].name(of: id) + headingOfLevels(id)
-                case .withinBlock: "the unmarked \(unit) with the same samples"
-                case .best:
-                    "the best value of each metric"
-                        + (group[0].variants.count > variants.count
-                            ? " among all \(group[0].context.noun)s" : "")
-                        + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
-                }
-            let names = Phrase.list(group.compactMap(\.name), atMost: 3, of: "test set")
-            return group.count == comparedTestSets.count ? text : "\(text) (\(names))"
-        }
+        let references = namesOfReferences(in: comparedTestSets, measures, unit: unit, previous: previous)
         var sentences: [String] = []
         if !explained.isEmpty {
             sentences.append(
@@ -117,6 +105,31 @@ extension MainTable {
             sentences.append(legendOfUntested(untested, in: comparedTestSets, isBrief: isBrief))
         }
         return sentences
+    }
+
+    /// Returns what the marks compare with, such as `the best value of each metric`. If test sets have different references, each
+    /// phrase names its test sets.
+    private func namesOfReferences(
+        in comparedTestSets: [PageTestSet], _ measures: [Measure], unit: String, previous: String
+    ) -> [String] {
+        // If the user has chosen the variants, the one that a mark refers to need not be the neighbour in the table.
+        let isSelected = testSets[0].context.report.selection.variants != nil
+        return comparedTestSets.grouped(by: \.reference).map { group in
+            let testSet = group[0]
+            let text =
+                switch testSet.reference {
+                case .previous: isSelected ? "the variant with one more component" : previous
+                case .baseline(let id): testSet.name(of: id) + headingOfLevels(id)
+                case .withinBlock: "the unmarked \(unit) with the same samples"
+                case .best:
+                    "the best value of each metric"
+                        + (testSet.variants.count > variants.count
+                            ? " among all \(testSet.context.noun)s" : "")
+                        + (measures.contains(where: \.metric.measuresMotion) ? ", or the most motion" : "")
+                }
+            let names = Phrase.list(group.compactMap(\.name), atMost: 3, of: "test set")
+            return group.count == comparedTestSets.count ? text : "\(text) (\(names))"
+        }
     }
 
     /// Returns the sentence that explains the mark `°`, with the reasons for the missing tests unless the page has given them.
@@ -166,6 +179,7 @@ extension MainTable {
         return " (\(levels))"
     }
 
+    /// The sentence that explains the mark `§`, with the verdicts and means on the shared samples.
     private func verdictsOnOtherSamples(in measures: [Measure]) -> String {
         let texts = measures.flatMap { measure -> [String] in
             let testSet = markedTestSets[measure.source]
@@ -214,6 +228,7 @@ extension PageTestSet {
         if test.verdict == .equivalent || test.isIdentical == true {
             return abs(variantMean - other) > test.margin
         }
+        // The difference of the means contradicts the tested one unless both have the same sign.
         return (variantMean - other) * test.difference <= 0
     }
 

@@ -6,6 +6,9 @@ import Statistics
 /// A measure is one metric of one test set. Each cell has the mean of a variant in a measure, and a `Mark` such as ▲ for the
 /// verdict against the reference variant. To fit a page, the table keeps at most 20 measures and 16 variants, and tries several
 /// `Layout`s until one is narrow enough. A level is a variant's value of a varied setting, such as `10` for `steps`.
+///
+/// A *key* (`labels.keys`) is a row or column that shows each variant's level in one setting. A variant *competes* unless it is
+/// real videos or a control. A *selection* is the user's choice of variants, metrics and names, which overrides the limits above.
 package struct MainTable {
     /// The report of one test set.
     struct Source {
@@ -20,6 +23,7 @@ package struct MainTable {
 
     /// One metric of one test set.
     package struct Measure: Hashable {
+        /// The index of its test set in `testSets`.
         var source: Int
         package var testSet: String?
         package var metric: MetricInfo
@@ -41,6 +45,7 @@ package struct MainTable {
     package let variants: [Variant]
     package let labels: VariantLabels
     let layout: Layout
+    /// The number of variants in the reports, including those that the table has no room for.
     let variantCount: Int
     private let hasOneVariant: Bool
     /// The measures in which no comparison was tested. They are cached, because every cell asks, and the answer needs all
@@ -125,19 +130,35 @@ package struct MainTable {
         let measures = candidates.joined().filter(byPriority.prefix(count).contains)
         let variants = selection.variants == nil ? Self.chosen(among: all, for: measures, sources) : all
 
-        var layouts: [Layout] = labels.isAblation || !labels.keysIdentify(variants) ? [.named] : []
-        if labels.keysIdentify(variants) { layouts.append(.levels) }
-        if selection.needsNames { layouts = [.named] }
-        // A table reads better tall than wide.
-        layouts.insert(.variantRows, at: variants.count > max(5, count) ? 0 : layouts.count)
+        let layouts = Self.layouts(for: variants, measureCount: count, labels, selection)
 
-        // GitHub scrolls a table that fits in no layout.
+        // Take the first layout that fits. If none does, take the narrowest, which GitHub scrolls.
         var narrowest = MainTable(sources, measures, variants, labels, layouts[0])
         for layout in layouts.dropFirst() where !narrowest.fits {
             let other = MainTable(sources, measures, variants, labels, layout)
             if other.grid.narrowestWidth < narrowest.grid.narrowestWidth { narrowest = other }
         }
         self = narrowest
+    }
+
+    /// Returns the layouts to try, the preferred one first.
+    private static func layouts(
+        for variants: [Variant], measureCount: Int, _ labels: VariantLabels, _ selection: Selection
+    ) -> [Layout] {
+        var layouts: [Layout] =
+            if selection.needsNames || !labels.keysIdentify(variants) {
+                [.named]
+            } else if labels.isAblation {
+                // Names such as `w/o FrameInit` already say what the variants lack.
+                [.named, .levels]
+            } else {
+                [.levels]
+            }
+        // A table reads better tall than wide, so a row for each variant is preferred if there are many, and else the last
+        // resort.
+        let hasManyVariants = variants.count > max(5, measureCount)
+        layouts.insert(.variantRows, at: hasManyVariants ? 0 : layouts.count)
+        return layouts
     }
 
     /// Orders the measures by their claim to a place in the table. The test sets take turns. Metrics in which variants differ
@@ -156,6 +177,7 @@ package struct MainTable {
         return (0..<roundCount).flatMap { round in inOrder(queues.compactMap { $0.dropFirst(round).first }) }
     }
 
+    /// Returns all variants if they fit. Otherwise it takes the essential ones, and fills up to `selectedVariants` by rank.
     private static func chosen(among all: [Variant], for measures: [Measure], _ sources: [Source])
         -> [Variant]
     {
@@ -261,7 +283,7 @@ extension MainTable {
         if hasOneVariant {
             cell.remarks.margin = testSet.context.margin(measure.metric, variantOfTestSet)
         }
-        // The page begins with this N.
+        // The number of videos is not repeated in the cell if it is the one that the top of the page states.
         if variants.count == 1, testSets.count == 1,
             cell.remarks.count == testSet.context.videoCounts[variantOfTestSet.id]
         {
@@ -297,7 +319,8 @@ extension MainTable {
         }
     }
 
-    /// The same table with the main ones of the default metrics, and the others only where a difference is significant.
+    /// A shorter table for runs with the default metrics. It keeps the usual metrics, and of the others only those in which a
+    /// variant is significantly better or worse. If the user has chosen the metrics, `addedDefaults` is empty and all are kept.
     package var withMainDefaults: MainTable {
         let main = measures.filter { measure in
             let content = context(of: measure).content
@@ -319,23 +342,31 @@ extension MainTable {
     }
 
     /// The table without its legend.
-    private var grid: Table {
+    private var grid: Table { layout == .variantRows ? gridWithVariantRows : gridWithMeasureRows }
+
+    /// Each row starts with the variant's levels, or with its name where levels are not enough. Counts of events come last.
+    private var gridWithVariantRows: Table {
         var table = Table("main", title: [], columns: [], rows: [])
         let keys = labels.keys
         let events = eventRows
-        guard layout != .variantRows else {
-            let needsNames = testSets[0].context.report.selection.needsNames
-            let hasKeys = labels.keysIdentify(variants) && !labels.isAblation && !needsNames
-            let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
-            table.columns =
-                titles.map { Table.Column($0) } + Table.numbers(measures.map(title) + events.map(\.title))
-            table.rows = variants.map { variant in
-                (hasKeys ? levels(of: variant) : [labels[variant.id]]).map { Table.Cell($0) }
-                    + measures.map { cell($0, variant) }
-                    + events.map { Table.Cell($0.counts[variant.id] ?? "") }
-            }
-            return table
+        let needsNames = testSets[0].context.report.selection.needsNames
+        let hasKeys = labels.keysIdentify(variants) && !labels.isAblation && !needsNames
+        let titles = hasKeys ? keys.map(\.title) : [keys.isEmpty ? "Model" : "Variant"]
+        table.columns =
+            titles.map { Table.Column($0) } + Table.numbers(measures.map(title) + events.map(\.title))
+        table.rows = variants.map { variant in
+            (hasKeys ? levels(of: variant) : [labels[variant.id]]).map { Table.Cell($0) }
+                + measures.map { cell($0, variant) }
+                + events.map { Table.Cell($0.counts[variant.id] ?? "") }
         }
+        return table
+    }
+
+    /// The rows are the keys, the measures, and the counts of events. In the layout `levels`, the first key serves as the header.
+    private var gridWithMeasureRows: Table {
+        var table = Table("main", title: [], columns: [], rows: [])
+        let keys = labels.keys
+        let events = eventRows
         let levelRows = keys.indices.map { index in
             [keys[index].title]
                 + variants.map { layout == .levels ? levels(of: $0)[index] : keys[index].texts[$0.id] ?? "" }
@@ -361,6 +392,7 @@ extension MainTable {
 
     /// The table with its caveats, for use outside a report.
     var standalone: Table {
+        // The closure returns true for the caveats to leave out.
         let caveats = caveats { caveat in
             switch caveat.kind {
             // The titles of the test sets and of the metrics say these.

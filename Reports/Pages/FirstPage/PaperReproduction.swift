@@ -2,6 +2,10 @@ import Analysis
 import Statistics
 
 /// The answer to “did I reproduce the paper?”: each table of ConsistI2V's paper with our values beside the published ones.
+///
+/// “Our” values are those that i2vbench has measured. A value matches if its difference from the published one is within the
+/// *margin*, the largest that counts as unimportant. That is judged only for a table that is *comparable* (`Comparability`),
+/// which it is not if it was computed with demo weights or on a part of the data, for example.
 package struct PaperReproduction {
     /// A test set, with the table of the paper that the plan assigns it to.
     struct Entry {
@@ -65,7 +69,9 @@ package struct PaperReproduction {
         (tables.count == 1 ? "Table " : "Tables ") + Phrase.list(tables.map(\.number))
     }
 
-    /// - Parameter answers: the lines of a test set's components, by its name.
+    /// Returns the section of the page: each table with its notes, findings and links. A note is printed only the first time.
+    ///
+    /// - Parameter answers: returns the findings on what each component of the model does, for the test set of a name.
     func blocks(_ links: FirstPage.Links, answers: (String?) -> [Finding]) -> [Block] {
         var blocks: [Block] = []
         var printedNotes: Set<String> = []
@@ -132,6 +138,7 @@ package struct ReproducedTable {
         }
     }
 
+    /// Returns our value for one cell of the paper, or nil unless this test set has the cell's data, variant and metric.
     private func value(
         in source: MainTable.Source, _ row: PublishedTable.Row, _ column: PublishedTable.Column,
         published: Double
@@ -140,13 +147,14 @@ package struct ReproducedTable {
         guard content.testSet.id == column.testSet ?? table.testSet, content.followsPublishedProtocols else {
             return nil
         }
+        // A row of the ablation is identified by the components that it switches off (`toggles`). Other rows are the full model.
         let candidates = content.variants.filter { variant in
             if table.id == PublishedResults.TableID.textToVideo {
                 return variant.isTextToVideo && variant.title.hasPrefix(Self.model)
             }
             return !variant.isTextToVideo && variant.paperRow == row.toggles ?? Ablation()
         }
-        // A sweep over settings has several variants for one row of the paper.
+        // A sweep over settings has several variants for one row of the paper. Take the one with the fewest changed settings.
         let closest = candidates.min {
             Comparability.changedSettings(of: $0).count < Comparability.changedSettings(of: $1).count
         }
@@ -194,6 +202,7 @@ extension ReproducedTable {
         return sentences + reasonsForGaps
     }
 
+    /// A sentence for each published value that we lack although its metric was requested, if the reason is known.
     private var reasonsForGaps: [String] {
         guard !measured.isEmpty else { return [] }
         return rows.filter { $0.ours == nil }.compactMap { row in
@@ -295,7 +304,7 @@ extension ReproducedTable.Row {
 }
 
 extension ScoreFact.Kind {
-    /// Whether a page that compares with the paper says it among the reasons against that comparison.
+    /// Whether the line above the table, which says why it is not comparable with the paper, already states this fact.
     fileprivate var isSaidByComparability: Bool {
         switch self {
         case .alteredDataset, .otherReferenceSize, .subset: true

@@ -6,6 +6,12 @@ import Statistics
 ///
 /// Our numbers have the marks of the report that they come from. Numbers of different reports are not ranked with each other,
 /// and published numbers are never ranked.
+///
+/// "Ours" means measured by i2vbench, and a mark is the bold or italics of a best value. A run is the report of one test set, and
+/// a *source* is one variant of one run. A row has several sources if its model ran on several test sets.
+///
+/// There are two layouts. Most tables have a row for each model and a column for each metric (`byModel`). A table about a single
+/// metric, for which `table.metric` is set, has a row for each category and a column for each model (`byCategory`).
 struct PaperTable {
     let table: PublishedTable
     let results: PublishedResults
@@ -31,6 +37,7 @@ struct PaperTable {
         style = runs.first?.style ?? .full
         let selection = runs.first?.selection ?? Selection()
         self.selection = selection
+        // A table that names no test sets takes runs on any.
         let runsOnPaperData = runs.filter {
             table.testSets.isEmpty || table.testSets.contains($0.content.testSet.id)
         }
@@ -100,8 +107,9 @@ struct PaperTable {
         var margin: Table.Margin?
     }
 
-    /// Returns a source of the report that most values of a row or column come from, or nil if there is a tie.
-    private static func main(_ values: [Measured?]) -> PaperRow.RowSource? {
+    /// Returns a source of the report that most values of a row or column come from, or nil if there is a tie. Only the values
+    /// of that report are ranked.
+    private static func rankedSource(among values: [Measured?]) -> PaperRow.RowSource? {
         let groups = Dictionary(grouping: values.compactMap { $0?.source }, by: \.index).values
             .sorted { $0.count > $1.count }
         guard let most = groups.first, groups.count < 2 || most.count > groups[1].count else { return nil }
@@ -113,13 +121,14 @@ struct PaperTable {
 
 extension PaperTable {
     private var byModel: Table {
+        // Both arrays are indexed by column, then by row.
         let values = table.columns.map { column in rows.map { measured(column, $0) } }
         let cells = zip(table.columns, values).map { column, values in
-            zip(marked(values), rows).map { $0 ?? derived(column, $1) }
+            zip(marked(values), rows).map { metricCell, row in metricCell ?? costOrTotal(column, row) }
         }
         let shown = table.columns.indices.filter { column in
             let isSelected = selection.metrics?.contains { $0 == table.columns[column].metric } ?? true
-            // Ours is the peak of the whole process, which says nothing about a variant.
+            // Our memory figure is the peak of the whole process, which says nothing about a variant, so that column is dropped.
             let isOurMemory = table.columns[column].cost == .memory && !rows.isEmpty
             return isSelected && !isOurMemory
                 && (showsPublished || cells[column].contains { $0.plain != NumberFormat.missing })
@@ -128,7 +137,8 @@ extension PaperTable {
             [Table.Cell(rows[index].title)] + shown.map { cells[$0][index] }
         }
         let publishedRows = showsPublished ? table.rows.map { published($0, columns: shown) } : []
-        // The title of a table without data of its own names what it measures, which a part of its columns may not.
+        // A table that names no test sets has a title that says what it measures. If only some of its columns are shown, that
+        // title may be wrong, so the columns are listed instead.
         let isPart = table.testSets.isEmpty && !shown.isEmpty && shown.count < table.columns.count
         let caption = isPart ? Phrase.list(shown.map { table.columns[$0].title }) : title
         var result = Table(
@@ -184,13 +194,13 @@ extension PaperTable {
             result: result, metric: metric, source: source, text: text(result.mean), margin: margin)
     }
 
-    /// Our numbers of a row or column. Those of the main report are marked as it marks them.
+    /// Our numbers of a row or column. Those of the report that supplies most of them get the marks that they have there.
     ///
     /// - Parameter category: nil for all videos.
     private func marked(_ values: [Measured?], category: String? = nil) -> [Table.Cell?] {
-        let main = Self.main(values)
+        let rankedSource = Self.rankedSource(among: values)
         func isRanked(_ measured: Measured?) -> Bool {
-            measured.map { $0.source.index == main?.index } ?? false
+            measured.map { $0.source.index == rankedSource?.index } ?? false
         }
         func text(_ variantID: String) -> String? {
             values.first { isRanked($0) && $0?.source.variant.id == variantID }??.text
@@ -217,7 +227,7 @@ extension PaperTable {
         let columnsOfSeveralReports = columns.filter { Set($0.compactMap { $0?.source.index }).count > 1 }
         let unrankedRows = rows.indices.filter { row in
             columnsOfSeveralReports.contains { column in
-                column[row] != nil && column[row]?.source.index != Self.main(column)?.index
+                column[row] != nil && column[row]?.source.index != Self.rankedSource(among: column)?.index
             }
         }
         guard !unrankedRows.isEmpty else { return [] }
@@ -228,7 +238,8 @@ extension PaperTable {
         ]
     }
 
-    private func derived(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
+    /// The cell for a column that is no metric: a cost of generating, or a total score of VBench. Any other column gets a dash.
+    private func costOrTotal(_ column: PublishedTable.Column, _ row: PaperRow) -> Table.Cell {
         guard let source = row.sources.first else { return Table.Cell(NumberFormat.missing) }
         let totals = source.run.totals.first { $0.variantID == source.variant.id }
         let value: Double? =
@@ -248,7 +259,7 @@ extension PaperTable {
         return [Table.Cell(title)] + columns.map { published(table.columns[$0], row) }
     }
 
-    /// The paper's own number, with what it should be where that is known to be another.
+    /// The number as the paper prints it. A known misprint is followed by the correct value.
     private func published(_ column: PublishedTable.Column, _ row: PublishedTable.Row?) -> Table.Cell {
         guard let row else { return Table.Cell(NumberFormat.missing) }
         var cell = QuotedRow(row, of: table).cell(column.id)
@@ -312,6 +323,11 @@ extension PublishedTable.Row {
 // MARK: - Captions
 
 extension PaperTable {
+    /// The caption after the title: the numbers of videos, what bold means, and where the published numbers come from.
+    ///
+    /// - Parameters:
+    ///   - subject: what holds the published numbers, "Rows" or "Columns".
+    ///   - line: what values are ranked within, "column" or "row".
     private func explanation(_ values: [[Measured?]], subject: String, by line: String) -> [Span] {
         let measured = values.joined().compactMap(\.self)
         /// `N = 32 videos of Toy worlds (version 1.2)`

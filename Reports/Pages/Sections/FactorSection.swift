@@ -4,7 +4,8 @@ import Statistics
 /// The variants with their levels and values, the verdicts of the planned comparisons, and the charts.
 ///
 /// A factor is something that the experiment varies, such as `steps` or the component FrameInit, and a level is a variant's
-/// value of it. A planned comparison, or step, is between two variants that differ in exactly one factor.
+/// value of it. A planned comparison, or step, is between two variants that differ in exactly one factor. A *contrast* is the
+/// result of a step in one metric. The *marks*, such as ▲, are the verdicts of the first page's table.
 struct FactorSection: ReportSection {
     let context: ReportContext
 
@@ -22,6 +23,7 @@ struct FactorSection: ReportSection {
         return blocks.isEmpty ? [] : [.heading(2, names.heading)] + blocks
     }
 
+    /// All tables of the section, including those that `blocks` omits.
     var namedTables: [Block] {
         guard context.comparesVariants else { return [] }
         let steps = design.steps.filter { comparisons.hasTested($0.variant, $0.baseline) }
@@ -54,6 +56,8 @@ struct FactorSection: ReportSection {
             "Tied: not significantly worse than it.", Table.texts("Metric", "Best value", "Tied"), rows)
     }
 
+    /// A row for each variant, with its levels and means. Where motion and consistency trade off, the metrics of motion come
+    /// first, and a last column ticks the variants on the Pareto front.
     private func variantTable(_ names: FactorNames) -> Table {
         let variants = content.variants.filter {
             $0.hasComponents || $0.isControl == true || design.variant($0.id)?.levels.isEmpty == false
@@ -85,12 +89,13 @@ struct FactorSection: ReportSection {
 
     /// Gives the cells of the variants' table the marks of the first page.
     private func withMarks(_ plain: Table, _ variants: [Variant], _ metrics: [MetricInfo]) -> Table {
-        // An ablation compares its own rows, even if the baseline of the experiment is a rival.
+        // The closure says which variants the marks may refer to. The table `ablation` compares its own rows, even if the
+        // experiment's baseline is another model.
         let main = MainTable(whole: context) { variant in
             plain.name != "ablation" || variants.contains { $0.id == variant.id }
                 || context.withAllVariants.design.isInAblation(variant.id)
         }
-        // The table's note names the others.
+        // Metrics without any test get no marks. `untestedNotes` says why.
         let tested = main.measures.filter { !main.isUntested($0) }
         var table = plain
         for (column, metric) in zip((plain.keyColumns ?? 1)..., metrics) {
@@ -201,7 +206,8 @@ extension FactorSection {
     private func effectCell(
         _ effect: Assessment, isInteraction: Bool, _ metric: MetricInfo
     ) -> Table.Cell {
-        // The sign is the opposite of that in the table of contrasts, so the words are others, too.
+        // An effect is that of having a component, and a contrast that of removing it. Their signs are opposite, so other words
+        // than “better” and “worse” are used here.
         let words =
             switch effect.verdict {
             case .equivalent, .notEnoughData: effect.words
