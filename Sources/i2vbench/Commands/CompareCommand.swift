@@ -8,6 +8,8 @@ import Statistics
 ///
 /// With `--fail-if-worse` it acts as a “gate” for continuous integration: the exit code says whether the new model has become
 /// worse. If both experiments have identical videos, as after adding a model, it prints the main table before and after instead.
+///
+/// An experiment has a run for each of its test sets. A pair of runs has a `caution` if its results are not current.
 struct CompareCommand: ExampleCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Test whether an experiment is better or worse than a baseline.",
@@ -102,6 +104,7 @@ struct CompareCommand: ExampleCommand {
                 + "of a folder; name an earlier one as FOLDER@N.")
         let isExport = out != nil || markdown
         let paths = try isExport ? ShortPaths(of: pairing.pairs.flatMap { [$0.run, $0.baseline] }) : nil
+        // For each test set: the reports of both runs, with the same names for the same samples.
         let unitedReports = try pairing.pairs.map { pair in
             let runs = try zip([pair.run, pair.baseline], [system, baseline]).map { run, name in
                 var report = try run.report()
@@ -112,8 +115,27 @@ struct CompareCommand: ExampleCommand {
         }
         let result = try compare(unitedReports.map(\.reports), of: pairing)
         let mayShowBeforeAndAfter = system == nil && !failIfWorse && (out != nil || !json)
+        // This is nil unless both experiments have identical videos wherever they overlap.
         let changes = try mayShowBeforeAndAfter ? pairing.lookingBack(from: new)?.markdown : nil
         let written = try out.map { try write(result, changes: changes, to: $0) }
+        try printResult(
+            result, changes: changes, written: written, matchings: unitedReports.compactMap(\.matching))
+        switch result.outcome {
+        case .failed: throw ExitStatus.worse.exit
+        case .undecided: throw ExitStatus.undecided.exit
+        case .passed, nil: break
+        }
+    }
+
+    /// Prints the comparison as JSON, as the table before and after, as Markdown, or as plain text: the first that applies.
+    ///
+    /// - Parameters:
+    ///   - changes: the main table before and after, in Markdown; nil unless that replaces the comparison.
+    ///   - written: the file that `--out` has produced.
+    ///   - matchings: phrases that say how samples with different names were matched.
+    private func printResult(
+        _ result: TestSetComparisons, changes: String?, written: String?, matchings: [String]
+    ) throws {
         if json {
             print(try result.json(), terminator: "")
         } else if let changes {
@@ -126,15 +148,10 @@ struct CompareCommand: ExampleCommand {
             print(MarkdownRenderer().render(result.summary), terminator: "")
         } else {
             print(Self.text(result))
-            for matching in unitedReports.compactMap(\.matching).uniqued() {
+            for matching in matchings.uniqued() {
                 print("samples of the experiments were matched \(matching)")
             }
             if let written { print("comparison: \(written)") }
-        }
-        switch result.outcome {
-        case .failed: throw ExitStatus.worse.exit
-        case .undecided: throw ExitStatus.undecided.exit
-        case .passed, nil: break
         }
     }
 
@@ -179,6 +196,7 @@ struct CompareCommand: ExampleCommand {
             let hasMetric = checkedMetricIDs.map { ids in
                 reports.flatMap(\.content.metrics).contains { ids.contains($0.id) }
             }
+            // The gate skips a test set that has none of the metrics of `--metrics`, unless its results are not current.
             let isChecked = hasMetric != false || runs.caution != nil
             do {
                 let comparison = try RunComparison(
@@ -201,10 +219,12 @@ struct CompareCommand: ExampleCommand {
                     .init(testSet: runs.testSet ?? "", reason: error.description, isRequired: isChecked))
             }
         }
-        if let firstError, parts.allSatisfy({ failIfWorse && $0.gate == nil }) { throw firstError }
+        let hasUsableResult = parts.contains { !failIfWorse || $0.gate != nil }
+        if let firstError, !hasUsableResult { throw firstError }
         return TestSetComparisons(parts, gaps: gaps)
     }
 
+    /// The whole report of a run. Two variants of one run are compared with its tests, so that the verdicts agree with it.
     private func rankedReport(of run: ExperimentResults.Run) throws -> Report {
         var results = try run.report()
         try results.judge(with: margin.settings)

@@ -45,6 +45,7 @@ struct SlurmScripts {
                 "--container", expected: "a container image", found: "no file \(image)",
                 advice: "Build one with: apptainer build i2vbench.sif oci-archive:ARCHIVE.")
         }
+        // These words are written into the scripts, where a line break could end a `#SBATCH` line and start a command.
         let words =
             [name, program, plan, directory, folder.path, submit.nodeFolder, image].compactMap(\.self)
             + arrayOptions + reportOptions + submit.options.testSetOptions.folders
@@ -64,6 +65,11 @@ struct SlurmScripts {
             ignoredVariables: submit.reportPartition == nil ? [] : SbatchLine.gpuVariables)
     }
 
+    /// The script of the job array.
+    ///
+    /// The status of i2vbench is 2 if some samples have failed, and 130 if it has stopped on request. Until it is known, 143, the
+    /// status of SIGTERM, stands in. A trapped signal ends `wait` early, so the script waits in a loop. The last `wait` gives 127
+    /// if the status has been collected already. `again` says whether the warning of the time limit has arrived.
     private var arrayText: String {
         """
         #!/bin/bash
@@ -171,6 +177,7 @@ struct SlurmScripts {
         return words.map { " " + ShellText.quoted($0) }.joined()
     }
 
+    /// A line that tells the jobs the folders of custom test sets, after a line break; empty if there are none.
     private var testSets: String {
         let folders = submit.options.testSetOptions.folders
         return folders.isEmpty
@@ -202,6 +209,7 @@ struct SlurmScripts {
         return commonOptions(suffix: "", log: "shard-%a") + arrayOptions + submit.sbatch
     }
 
+    /// The options of the job that merges. With a partition of its own, it drops the array's requests for GPUs.
     private var reportOptions: [String] {
         var options = commonOptions(suffix: "-report", log: "report")
         if let partition = submit.reportPartition {

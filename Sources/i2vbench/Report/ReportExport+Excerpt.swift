@@ -6,6 +6,8 @@ import Store
 
 // Prints or writes the one table or figure that `--table` or `--figure` names.
 extension ReportExport {
+    /// Makes the table or figure in each requested format. See `ReportExport` for the arrangements that are tried, and for
+    /// joining.
     private func files() throws -> [ExcerptFiles] {
         for name in results.flatMap(\.missingTestSets) {
             printToStandardError(.routine("\(name) has not been run yet"))
@@ -20,7 +22,9 @@ extension ReportExport {
         if !options.paper, let joined = try JoinedReport(runs, withPublished: options.withPublished) {
             return try ExcerptMaker([testSet(joined)]).files(for: request)
         }
-        guard options.paper || request.subject.contains("-table-") else {
+        // The papers' tables have names such as `paper-table-2`.
+        let namesTableOfPaper = request.subject.contains("-table-")
+        guard options.paper || namesTableOfPaper else {
             return try ExcerptMaker(testSets(runs)).files(for: request)
         }
 
@@ -47,6 +51,7 @@ extension ReportExport {
         }
     }
 
+    /// Prints the table or figure, or writes it to the file or folder of `--out`.
     func deliverExcerpt() throws {
         let files = try files()
         for warning in files.flatMap(\.warnings).uniqued() {

@@ -12,10 +12,11 @@ extension ReportExport {
             bundle = BundleWriter(results, to: URL(fileURLWithPath: out), hasSubfolders: try isByTestSet())
         }
         try bundle?.checkFolder()
-        // The statistics are computed from cached features, which a bundle does not have.
+        // The statistics of `.npz` are computed from cached features, which a bundle does not have. That format is then skipped,
+        // unless the user has named it.
         let hasFeatures = results.allSatisfy { ResultsBundle(of: $0.store) == nil }
-        try writeReports(
-            formats: hasFeatures || options.formats != "all" ? formats : formats.subtracting([.npz]))
+        let skipsStatistics = !hasFeatures && options.formats == "all"
+        try writeReports(formats: skipsStatistics ? formats.subtracting([.npz]) : formats)
         if let shortPaths { try bundle?.write(shortening: shortPaths, note: printToStandardError) }
     }
 
@@ -29,12 +30,14 @@ extension ReportExport {
             try removeLeftovers()
             return printLocation(folder, formats)
         }
+        // Either `--paper` was given, or the runs have different samples and could not be joined into one report.
         try Report.write(
             try paperDocument(testSetsOfPaper(runs)), to: folder,
             formats: formats.intersection(ReportFormat.text))
         print("tables: \(folder.relativePath)")
     }
 
+    /// Removes reports of earlier layouts from the results folder, if the report of its last experiment was written there.
     private func removeLeftovers() throws {
         let results = results[0]
         guard out == nil, results.isLastExperiment else { return }
@@ -73,6 +76,7 @@ extension ReportExport {
         )
     }
 
+    /// Writes the report of each test set into a subfolder, and a page for all of them into the folder itself.
     private func writeTestSets(formats: Set<ReportFormat>) throws {
         let folder = try folder(otherwise: onlyExperiment?.destination)
         try ReportFolder(folder).requireFree(

@@ -6,12 +6,20 @@ import Store
 
 /// The results that `report` shows, grouped into the reports that its options ask for.
 ///
-/// `--out` and the other options choose among three outputs, each in its own extension: a folder, a single file, or one table or
-/// figure. Runs over the same samples are joined into one report. The test sets of a sweep get a report each. Runs on different
-/// built-in test sets are shown in the layout of the papers' tables. A bundle is a folder that also has the videos and the
-/// database, to be sent to somebody else.
+/// An *experiment* is what one command has generated or scored. It has a *run* for each of its test sets, and is a *sweep* if
+/// there are several. To *join* runs is to merge them into one report that ranks all their models together. That is possible only
+/// if they have the same samples. A *bundle* is a report folder that also has the videos and the database, to be sent to others.
+///
+/// There are three kinds of output, each in its own extension: a folder (`writeFolder`), a single file (`write(to:)`), and one
+/// table or figure (`deliverExcerpt`). Each takes the first of these arrangements that applies; `--paper` goes straight to the
+/// last:
+/// 1. A report for each test set, if `isByTestSet()`.
+/// 2. One report, if all runs can be joined.
+/// 3. The layout of the papers' tables, which has columns for several built-in test sets (`paperDocument`). Without `--paper`,
+///    a single table or figure gets it only if it is one of those tables.
 struct ReportExport {
     let results: [ExperimentResults]
+    /// The table or figure that is asked for, if any, and the choice of its rows and columns.
     let request: ExcerptRequest
     let options: ReportCommand
     /// The path of `--out`. Without that option, a bundle gets its own folder here, so that its reports are written again.
@@ -33,18 +41,30 @@ struct ReportExport {
 
         let runs = results.flatMap(\.runs)
         let bundles = results.map { ResultsBundle(of: $0.store) }
-        let isWholeBundle = options.runs.count == 1 && bundles[0] != nil
-        let staysInBundle = isWholeBundle && options.out == nil && !options.excerpt.isSingle && !options.paper
-        let ownFolder = runs.count == 1 ? runs[0].destination : bundles[0]?.folder
-        out = staysInBundle ? ownFolder?.relativePath : options.out
-        isBundle = options.bundle || staysInBundle
+        // `i2vbench report BUNDLE`, with no other destination or output, writes the reports inside that bundle again.
+        let readsOneBundle = options.runs.count == 1 && bundles[0] != nil
+        let isWholeReport = !options.excerpt.isSingle && !options.paper
+        if readsOneBundle, isWholeReport, options.out == nil {
+            let folderInBundle = runs.count == 1 ? runs[0].destination : bundles[0]?.folder
+            out = folderInBundle?.relativePath
+            isBundle = true
+        } else {
+            out = options.out
+            isBundle = options.bundle
+        }
 
-        let isExport = out != nil || isBundle || options.excerpt.isSingle && !request.options.listsRows
-        shortPaths = try isExport ? ShortPaths(of: runs) : nil
+        // A printed table is usually pasted into a document. A printed list is for the user, who needs the videos' real paths.
+        let isTableOrFigure = options.excerpt.isSingle && !request.options.listsRows
+        let isForOthers = out != nil || isBundle || isTableOrFigure
+        shortPaths = try isForOthers ? ShortPaths(of: runs) : nil
     }
 
+    /// Returns the content with shortened paths if the output is meant for others, and otherwise unchanged.
     func shown(_ content: ReportContent) -> ReportContent { shortPaths.map(content.shortening) ?? content }
 
+    /// Reads a run from its database, and applies the command's margins of equivalence to it.
+    ///
+    /// - Returns: the run, and as `home` the folder that has its input images and pictures.
     func read(_ run: ExperimentResults.Run) throws -> (report: StoredRun, home: URL) {
         var report = try run.report()
         try report.judge(with: options.margin.settings)
@@ -61,27 +81,16 @@ struct ReportExport {
             paperTables: onlyExperiment?.paperTables ?? [:])
     }
 
-    /// The runs in the layout of the papers' tables, which is also the only one for runs on different test sets.
+    /// Returns the runs in the layout of the papers' tables, which is also the only one for runs on different test sets.
+    ///
+    /// Without `--paper`, call this only after joining the runs has failed. If they are all on one test set, the cause must then
+    /// be that their samples differ, and this throws an error that says so.
     func paperDocument(_ testSets: [ExcerptMaker.TestSet]) throws -> Document {
         let reports = testSets.map(\.report)
         guard options.paper || Set(reports.map(\.content.testSet.id)).count > 1 else {
-            let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
-            let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
-            let unsharedSamples = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
-            let names =
-                unsharedSamples.prefix(3).joined(separator: ", ") + (unsharedSamples.count > 3 ? ", …" : "")
-            let problem =
-                if names.isEmpty {
-                    "others"
-                } else if common.isEmpty {
-                    "no sample that all experiments have"
-                } else {
-                    "samples that some experiments lack: \(names)"
-                }
-            throw RunnerError.option(
-                "runs", expected: "experiments over the same samples", found: problem,
-                advice: "Score the folders together: `i2vbench score A B` matches their videos.")
+            throw Self.errorAboutDifferentSamples(in: reports)
         }
+        // If any test set is not current, for example because it is outdated, the whole document is marked with its status.
         let status = reports.compactMap(\.content.provenance.testSetStatus).first { $0 != .current }
         return PaperDocument(
             try ExcerptMaker(testSets).reports(for: request), withPublished: options.withPublished
@@ -89,7 +98,27 @@ struct ReportExport {
         .document.marked(status)
     }
 
-    /// One report for the runs on each test set, so that their models are ranked together; one for each run where they cannot be.
+    private static func errorAboutDifferentSamples(in reports: [Report]) -> RunnerError {
+        let samples = reports.map { Set($0.content.scores.map(\.video.sample)) }
+        let common = samples.dropFirst().reduce(samples[0]) { $0.intersection($1) }
+        let unsharedSamples = samples.reduce(Set()) { $0.union($1) }.subtracting(common).sorted()
+        let names =
+            unsharedSamples.prefix(3).joined(separator: ", ") + (unsharedSamples.count > 3 ? ", …" : "")
+        let problem =
+            if names.isEmpty {
+                "others"  // The samples have the same names, but are not the same.
+            } else if common.isEmpty {
+                "no sample that all experiments have"
+            } else {
+                "samples that some experiments lack: \(names)"
+            }
+        return RunnerError.option(
+            "runs", expected: "experiments over the same samples", found: problem,
+            advice: "Score the folders together: `i2vbench score A B` matches their videos.")
+    }
+
+    /// Returns the reports that fill the papers' tables. The runs on one test set are joined, so that their models are ranked
+    /// together. If they cannot be joined, each gets a report of its own.
     func testSetsOfPaper(_ runs: [(report: StoredRun, home: URL)]) throws -> [ExcerptMaker.TestSet] {
         try runs.grouped(by: \.report.record.testSet.name).flatMap {
             runsOfTestSet -> [ExcerptMaker.TestSet] in
@@ -110,11 +139,13 @@ struct ReportExport {
         }
     }
 
+    /// Prepares a report as the source of tables and figures.
     func testSet(_ joined: JoinedReport, named name: String? = nil) throws -> ExcerptMaker.TestSet {
         ExcerptMaker.TestSet(name ?? joined.testSetName, try Report(shown(joined.content))) { joined }
     }
 
-    /// Whether each test set gets a report or a table of its own.
+    /// Whether each test set gets a report or a table of its own. That is so for a sweep, and for experiments on different custom
+    /// test sets.
     func isByTestSet() throws -> Bool {
         if results.contains(where: { $0.testSets.count > 1 }) { return true }
         if results.count == 1 { return false }
@@ -126,7 +157,7 @@ struct ReportExport {
         return areCustom && Set(runs.map(\.name)).count > 1 && Set(testSets.map(\.hash)).count > 1
     }
 
-    /// Joins the runs of one test set into one report.
+    /// Joins the runs of one test set into one report, for the arrangement by test set. Throws if their samples differ.
     func joined(_ runs: [ExperimentResults.Run]) throws -> JoinedReport {
         var stored = try runs.map(read)
         // Statistical tests are corrected for the number of test sets. A single experiment has recorded that number, even if a

@@ -91,6 +91,7 @@ final class ConsoleObserver: NoteObserver {
     private func announceHeadline(_ text: DryRunText) {
         let plan = text.plan
         // If the official model cannot be downloaded, a list of weights may put a built-in one in its place.
+        // The number of these is part of the topic, so that the changed plan is announced again.
         let builtInModels = plan.variants.count { $0.weights == .demo }
         let topic = Note.Topic.plan("\(plan.testSetName) with \(builtInModels) built-in models")
         guard !hasAnnounced(topic), let headline = text.headline else { return }
@@ -124,10 +125,13 @@ final class ConsoleObserver: NoteObserver {
             // Every downloaded file has its own display.
             guard stage != .download else { return }
 
+            // If videos remain to be generated, this stage may be the next round of generating, or the scoring between two
+            // rounds. Both go on with the same bar.
             if let earlier, earlier.done < earlier.total {
                 let isNextRound = stage == .generate && total == earlier.total && done >= earlier.done
-                if isNextRound || stage == .score || stage == .reference { state.generation = earlier }
-                if stage == .score || stage == .reference { state.videosToScoreBetweenRounds = total }
+                let isBetweenRounds = stage == .score || stage == .reference
+                if isNextRound || isBetweenRounds { state.generation = earlier }
+                if isBetweenRounds { state.videosToScoreBetweenRounds = total }
             }
             let reporter =
                 state.generation?.reporter ?? messages.progress(title(stage), total: total, doneAtStart: done)
@@ -150,6 +154,7 @@ final class ConsoleObserver: NoteObserver {
     }
 
     func step(_ stage: RunStage, unit: String, step: Int, of steps: Int) {
+        // During a download, the steps are the bytes of a file that have been hashed.
         guard stage != .download else { return showHashing(of: unit, bytes: step, total: steps) }
         state.withLock { $0.show(note: "(\(unit), step \(step)/\(steps))") }
     }
@@ -167,6 +172,7 @@ final class ConsoleObserver: NoteObserver {
 
     func receive(_ note: Note) {
         guard !messages.quiet else { return }
+        // The results will list all failed videos. Until then, failures in scoring, and repeated ones, need `--verbose`.
         if endsWithResults, note.level == .failure, case .failure = note.topic,
             stage == .score || hasAnnounced(note.topic)
         {
@@ -233,7 +239,7 @@ extension ConsoleObserver {
         if case .received(let bytes, _) = event {
             return state.withLock { $0.reporter?.update(done: Self.megabytes(bytes), note: "MB") }
         }
-        show(nil)
+        show(nil)  // Any other event ends the current bar.
         switch event {
         case .started(let source, let alreadyThere, let total):
             let resumed = alreadyThere > 0 ? ", resuming at \(ByteText.text(alreadyThere))" : ""

@@ -7,7 +7,10 @@ import Statistics
 ///
 /// A “measure” is one metric on one test set. Measures are normally the rows, and variants (models with their settings) the
 /// columns. Other layouts are tried if that is too wide. A variant “competes” unless it is only there for comparison, like the
-/// real clips or a control such as a static video.
+/// real clips or a control such as a static video. A “key” is a row that shows each variant's value of one varied setting.
+///
+/// The table has a short form and a detailed one (`isDetailed`). The short form keeps only the main metrics, and breaks a single
+/// model down by category.
 struct SummaryTable {
     private let main: MainTable
     /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
@@ -25,10 +28,13 @@ struct SummaryTable {
     private enum Layout {
         /// These two are for a single model.
         case categoryColumns, categoryRows
+        /// Like `named`, with a confidence interval after each value.
         case withIntervals
+        /// A column for each variant, headed by its name.
         case named
         /// Variants are headed by their numbers; the rows of factors then tell them apart.
         case numbered
+        /// A row for each variant, and a column for each measure.
         case variantRows
     }
 
@@ -49,7 +55,7 @@ struct SummaryTable {
         }
     }
 
-    /// The lines for `listed`, such as `ucf-101 (10 videos): FVD ↓ 27.39, FID ↓ 8.30`.
+    /// The lines for `measuresListedAsText`, such as `ucf-101 (10 videos): FVD ↓ 27.39, FID ↓ 8.30`.
     private var listing: [String] {
         measuresListedAsText.grouped(by: \.testSet).flatMap { measuresOfTestSet -> [String] in
             guard
@@ -57,6 +63,7 @@ struct SummaryTable {
             else {
                 return []
             }
+            // Non-breaking spaces keep a metric and its value on one line. `text` turns them back after wrapping.
             let values = measuresOfTestSet.map { measure in
                 let cell = cell(measure, variant)
                 return "\(measure.metric.title)\(measure.metric.direction.arrow) \(cell.value)\(cell.marks)"
@@ -74,8 +81,9 @@ struct SummaryTable {
     }
 
     var text: String {
+        let isAllListedAsText = measures.isEmpty && !measuresListedAsText.isEmpty
         let lines =
-            listing + (measures.isEmpty && !measuresListedAsText.isEmpty ? omitted : tableLines) + events
+            listing + (isAllListedAsText ? omitted : tableLines) + events
             + caveats.joined(separator: " ").wrapped() + weights.legend.flatMap { $0.wrapped() }
         return lines.filter { !$0.isEmpty }.joined(separator: "\n").replacing("\u{A0}", with: " ")
     }
@@ -106,11 +114,12 @@ struct SummaryTable {
             || announced.contains(.text(kind.text()))
     }
 
+    /// The sentence that says where to find the metrics and variants that the table omits; empty if it has all.
     private var omitted: [String] {
         guard let omitted = main.omitted, let measure = main.measures.first else { return [] }
         let here = FileManager.default.currentDirectoryPath + "/"
         let experiment = main.report(of: measure).content.provenance.reference?.trimmingPrefix(here)
-        // The reference of a run is its folder and its number.
+        // A run is referred to by its folder and its number, as in `runs/demo:3`. The advice names only the folder.
         guard let folder = experiment?.replacing(#/:[0-9]+$/#, with: "") else {
             return ["\(omitted) in the report."]
         }
@@ -135,6 +144,8 @@ struct SummaryTable {
         if hasIntervals, isDetailed || variants.count == 1 { layouts.append(.withIntervals) }
         layouts.append(.named)
         if main.labels.keysIdentify(variants) { layouts.append(.numbered) }
+        // If nothing fits, the last layout with variants as columns is split into several tables. Each repeats the columns that
+        // describe a row: the metric and, in the detailed form, its direction and the number of videos.
         let layout = (layouts + [.variantRows]).first { table($0).fitsLine } ?? layouts[layouts.count - 1]
         let text =
             layout == .variantRows
