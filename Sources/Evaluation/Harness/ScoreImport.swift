@@ -117,6 +117,8 @@ package struct ScoreImport {
                 + "of `i2vbench score`")
     }
 
+    /// Makes up the plan of a run with these scores. Each model of the table becomes an imported variant without files, and the
+    /// numbers of a sample's videos become its seeds.
     private func plan(command: RecordedCommand) throws -> ResolvedPlan {
         let hash = try SHA256.hex(ofFile: file)
         let variants = table.entries.grouped(by: \.variantID).map { entries in
@@ -159,6 +161,7 @@ package struct ScoreImport {
         let entries = videos.map(resolved.ratings.entries)
         let decoder = try GuardedDecoder(store)
         let rate = resolved.plan.testSet.settings.framesPerSecond
+        // The file of each video is decoded to learn its format. The result is nil where the table names no file.
         let files = Parallel.map(videos.count) { index in
             Result {
                 try entries[index].lazy.compactMap(\.file).first.map {

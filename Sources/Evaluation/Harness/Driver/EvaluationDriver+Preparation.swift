@@ -21,6 +21,7 @@ extension EvaluationDriver {
     {
         let resolvedPlans = queue.map(\.selected)
         if let upgrade = store.upgradeNote { observer.report(upgrade) }
+        // The videos of the test sets before this one. Those that it shares with them cost no further time.
         var earlier = PlannedVideos()
         var estimates: [PlanEstimate] = []
         for (index, request) in requests.enumerated() {
@@ -44,27 +45,34 @@ extension EvaluationDriver {
         for note in reuse { observer.report(note) }
         noteSettings(of: resolvedPlans, observer)
         for (index, request) in requests.enumerated() {
-            let resolved = resolvedPlans[index]
-            if resolved.hasUnusedReference(request) {
-                observer.report(.routine(ResolvedPlan.unusedReferenceNote))
-            }
-            if !request.task.isGenerating { try noteChanges(in: store, resolved, observer) }
-            let names = requests.count > 1 ? [resolved.plan.testSetName] : []
-            let overwritten = try OverwrittenVideos(of: resolved, in: store)
-            if let warning = overwritten.regenerationWarning {
-                observer.report(.warning(warning).inTestSets(names))
-            }
-            PreviewFiles.remove(of: overwritten.videos, in: reportFolder(of: resolved.plan))
-            if try !store.hasFinished(resolved.request(RunEnvironment())) {
-                for note in try RunWarnings(resolved, decoder: GuardedDecoder(store)).notes {
-                    observer.report(note.inTestSets(names))
-                }
-            }
-            observer.plan(resolved.plan, estimates[index])
+            try reportProblems(of: resolvedPlans[index], request, in: store, observer)
+            observer.plan(resolvedPlans[index].plan, estimates[index])
         }
         let bytes = estimates.reduce(0) { $0 + $1.disk }
         if !part.isShard, let warning = diskWarning(needed: bytes) { observer.report(.warning(warning)) }
         return estimates
+    }
+
+    /// Reports what has changed since a test set's last run, and what will be skipped or fail. It also removes the previews of
+    /// videos whose files were overwritten.
+    private func reportProblems(
+        of resolved: ResolvedPlan, _ request: RunConfiguration, in store: Store, _ observer: any RunObserver
+    ) throws {
+        if resolved.hasUnusedReference(request) {
+            observer.report(.routine(ResolvedPlan.unusedReferenceNote))
+        }
+        if !request.task.isGenerating { try noteChanges(in: store, resolved, observer) }
+        let names = requests.count > 1 ? [resolved.plan.testSetName] : []
+        let overwritten = try OverwrittenVideos(of: resolved, in: store)
+        if let warning = overwritten.regenerationWarning {
+            observer.report(.warning(warning).inTestSets(names))
+        }
+        PreviewFiles.remove(of: overwritten.videos, in: reportFolder(of: resolved.plan))
+        if try !store.hasFinished(resolved.request(RunEnvironment())) {
+            for note in try RunWarnings(resolved, decoder: GuardedDecoder(store)).notes {
+                observer.report(note.inTestSets(names))
+            }
+        }
     }
 
     func reuseDecision(for resolvedPlans: [ResolvedPlan], part: RunPart = .whole) throws -> ReuseDecision {
@@ -214,6 +222,7 @@ extension EvaluationDriver {
                 ))
         }
 
+        // Only the latest other run of the same test set is looked at.
         for other in try store.runsByRequest()
         where other != report.record.id {
             guard let earlier = try? store.run(other).decodedPlan(),

@@ -21,7 +21,8 @@ import Tensor
 /// 4. It gives each test set in turn to a `Runner`, which generates and scores, and then writes that test set's report.
 ///
 /// `part` says whether this process does the whole plan, one shard of it, or merges finished shards (`joined`). With several
-/// GPUs, a coordinator process does these steps, and worker processes do the generating and scoring.
+/// GPUs, a coordinator process does these steps, and worker processes do the generating and scoring. A merge skips the copying
+/// and step 3. Neighbours are the databases of the other results folders in step 2.
 package struct EvaluationDriver: Sendable {
 
     /// The outcomes and reports of one command.
@@ -110,6 +111,8 @@ package struct EvaluationDriver: Sendable {
         }
         defer { withExtendedLifetime(databaseWait) {} }
 
+        // An attempt is repeated after waiting for another experiment in the folder, and after generating the videos whose
+        // formats `--protocol common` has to know before it can plan.
         var driver = self
         while true {
             do {
@@ -144,6 +147,7 @@ package struct EvaluationDriver: Sendable {
         }
     }
 
+    /// Makes one attempt at the four steps. A worker process only does its share of step 4.
     private func perform<Conclusion>(
         _ observer: any RunObserver, _ interruption: Interruption, _ conclude: (Results) throws -> Conclusion
     ) throws -> Conclusion {
@@ -158,13 +162,7 @@ package struct EvaluationDriver: Sendable {
         // Merging computes no features, so it needs no GPU.
         return try context.withSettings(part == .joined ? compute : compute.checked(), isScoring: onlyScores)
         {
-            var resolvedPlans = try context.folder.claimed {
-                let resolvedPlans = try self.plans(observer, interruption)
-                try checkFiles(of: resolvedPlans)
-                try checkNames(in: resolvedPlans, knowsSamples: true)
-                for resolved in resolvedPlans { try resolved.plan.checkStoppingWeights() }
-                return resolvedPlans
-            }
+            var resolvedPlans = try context.folder.claimed { try checkedPlans(observer, interruption) }
             try requireFormats(of: resolvedPlans)
             let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             let related = resolvedPlans.map { neighbours.filter($0.hasSameCustomMetrics) }
@@ -194,6 +192,17 @@ package struct EvaluationDriver: Sendable {
             try storage?.finish(store)
             return try conclude(results)
         }
+    }
+
+    /// Resolves the plan of each request, and checks its files, names and stopping rule.
+    private func checkedPlans(_ observer: any RunObserver, _ interruption: Interruption) throws
+        -> [ResolvedPlan]
+    {
+        let resolvedPlans = try plans(observer, interruption)
+        try checkFiles(of: resolvedPlans)
+        try checkNames(in: resolvedPlans, knowsSamples: true)
+        for resolved in resolvedPlans { try resolved.plan.checkStoppingWeights() }
+        return resolvedPlans
     }
 
     /// Throws if the plan contains a secret. Unselected test sets are checked too, because the whole plan is recorded.
@@ -239,6 +248,7 @@ package struct EvaluationDriver: Sendable {
         return try Store(path: context.storePath)
     }
 
+    /// Copies finished videos and scores into the database, from the storage and from the neighbours.
     private func takeEarlierWork(
         for queue: inout [QueuedRun], into store: Store, _ observer: any RunObserver,
         _ interruption: Interruption
@@ -253,9 +263,10 @@ package struct EvaluationDriver: Sendable {
         for path in try takeFromNeighbours(work, into: store, observer, interruption)
         where compute.device != .cpu {
             // Scores from a GPU are copied together with the comparisons of that GPU with the CPU.
-            guard let lender = try? Store(neighbourAt: path) else { continue }
+            guard let neighbour = try? Store(neighbourAt: path) else { continue }
             for index in queue.indices {
-                queue[index].assignment.borrowedChecks += try queue[index].selected.deviceChecks(in: lender)
+                queue[index].assignment.borrowedChecks += try queue[index].selected.deviceChecks(
+                    in: neighbour)
             }
         }
         guard part.isShard, queue.count > 1 else { return }
@@ -274,14 +285,7 @@ package struct EvaluationDriver: Sendable {
     ) throws -> Results {
         var results = Results()
         var division = ShardDivision()
-        let files = ResultFiles(
-            of: store, in: home, withPublished: self.plan.withPublished, writesReports: context.writesReports,
-            note: observer.report)
-        files.onWriting = { isWriting in
-            guard !isWriting else { return observer.begin(.report, total: 1, done: 0) }
-            observer.advance(.report, done: 1)
-            observer.end(.report)
-        }
+        let files = resultFiles(of: store, observer)
         try keepPlanFile()
 
         for (index, request) in requests.enumerated() {
@@ -324,6 +328,22 @@ package struct EvaluationDriver: Sendable {
         return results
     }
 
+    /// Returns the writer of the reports, which shows each report as a stage with one step.
+    private func resultFiles(of store: Store, _ observer: any RunObserver) -> ResultFiles {
+        let files = ResultFiles(
+            of: store, in: home, withPublished: plan.withPublished, writesReports: context.writesReports,
+            note: observer.report)
+        files.onWriting = { isWriting in
+            if isWriting {
+                observer.begin(.report, total: 1, done: 0)
+            } else {
+                observer.advance(.report, done: 1)
+                observer.end(.report)
+            }
+        }
+        return files
+    }
+
     private func keepPlanFile() throws {
         guard !part.isShard, let text = requests[0].planText else { return }
         let copy = ResultFiles.copy(ofPlan: text, in: home)
@@ -350,6 +370,9 @@ package struct EvaluationDriver: Sendable {
             ofTestSet: plan.invocation.reportFolder, among: self.plan.testSets.count, in: home)
     }
 
+    /// Writes the report of one test set, unless the folder has the same one already.
+    ///
+    /// The files show all variants of the run. The returned report has only those that the command has selected.
     private func report(
         _ outcome: RunOutcome, of assigned: AssignedRun, _ runner: Runner, _ store: Store,
         _ files: ResultFiles,
@@ -386,6 +409,10 @@ package struct EvaluationDriver: Sendable {
 
     /// Does the work of a worker process. The coordinator has already downloaded the weights, opened the database and reported
     /// the plan's problems.
+    ///
+    /// - Parameters:
+    ///   - shard: this worker's position among the workers. `part` may be a shard too, which they then divide further.
+    ///   - index: the position of the request, or `planOfChecks` to check the networks instead.
     private func work(
         on shard: Shard, ofPlan index: Int, _ observer: any RunObserver, _ interruption: Interruption
     ) throws -> Results {

@@ -20,8 +20,16 @@ import Workers
 /// and commits the result afterwards. A failed video is recorded and the run goes on. A failure of the database, the disk or
 /// the weights ends the run.
 ///
-/// `complete` has the order of the work, and `run` records how it has ended. A finished run never changes: if one of its videos
-/// was deleted and comes out differently when it is generated again, the run is superseded, and a successor run takes over.
+/// `complete` has the order of the work, and `run` records how it has ended. The work depends on the role of the process:
+///
+/// - A process that works alone does everything.
+/// - A shard generates and scores a part of the videos. It computes no distribution metrics, which need all videos.
+/// - A merge (the part `joined`) finds the videos and scores of all shards in the database, and adds the distribution metrics.
+/// - With several GPUs, a coordinator has a `delegate`. Its worker processes generate and score, each with a runner whose
+///   `recordsEnd` is false. The coordinator does the rest, either for the whole plan or for one shard.
+///
+/// In each role, an earlier command may have finished the run already (`wasFinished`). Its scores then stay, and only deleted
+/// videos are generated again. If one of them comes out differently, the run is superseded, and a successor run takes over.
 package final class Runner {
     private let recorded: RecordedRun
     private let sharedWork: SharedWork
@@ -37,7 +45,7 @@ package final class Runner {
     var nextPlan: ResolvedPlan?
     private let references: ReferenceReader
     private let cache: URL
-    private var hasTriedReferences = false
+    private var hasCheckedReferences = false
     /// Makes another runner with the same arguments, which registers the plan again.
     private let makeSuccessor: () throws -> Runner
     /// The runner of a new run. One is needed if a deleted video of a finished run was generated again with different contents.
@@ -99,9 +107,11 @@ package final class Runner {
     package func run() throws -> RunOutcome {
         let store = recorded.store
         defer { try? store.keep(FileDigests.current.takeFresh()) }
-        let earlier = delegate == nil ? [] : try videosOfGenerators()
+        // A coordinator generates nothing itself, so it counts the new videos by comparing the database before and after.
+        let earlierVideos = delegate == nil ? [] : try videosOfGenerators()
         var outcome: RunOutcome
         do {
+            // After an error or an interruption this stays nil, so that all custom models and metrics are ended.
             var stillNeeded: ResolvedPlan?
             defer { endPrograms(except: stillNeeded) }
             try DeviceChecker.checking(cache: cache, tell: sharedWork.tell, record: record, complete)
@@ -121,7 +131,7 @@ package final class Runner {
         outcome.videosOfGenerators = videos.count
         outcome.newVideos =
             delegate == nil
-            ? sharedWork.done.generated - sharedWork.done.realClips : videos.subtracting(earlier).count
+            ? sharedWork.done.generated - sharedWork.done.realClips : videos.subtracting(earlierVideos).count
         if !outcome.isInterrupted, try isSuperseded { return try runSuccessor(after: outcome) }
         for edit in recorded.resolved.editsSincePlanning { sharedWork.observer.report(.warning(edit)) }
         if !outcome.isInterrupted {
@@ -172,16 +182,19 @@ package final class Runner {
         return outcome
     }
 
-    /// Ends the processes of custom models and metrics, except those that the plan `resolved` needs next.
-    private func endPrograms(except resolved: ResolvedPlan?) {
-        let keepsWorkers = resolved.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
+    /// Ends the processes of custom models and metrics, except those that `upcomingPlan` can use. Nil ends all.
+    private func endPrograms(except upcomingPlan: ResolvedPlan?) {
+        let keepsWorkers = upcomingPlan.map { !$0.customModels.isEmpty && !$0.freesGPUForScoring } ?? false
+        // All custom models share one pool of processes, so `rest` on any of them ends the processes of all.
         if !keepsWorkers { recorded.resolved.customModels.first?.rest() }
-        for customMetric in recorded.resolved.customMetrics
-        where resolved?.customMetrics.contains(where: { $0 === customMetric }) != true {
-            customMetric.rest()
+        for customMetric in recorded.resolved.customMetrics {
+            let isNeededNext = upcomingPlan?.customMetrics.contains { $0 === customMetric } ?? false
+            if !isNeededNext { customMetric.rest() }
         }
     }
 
+    /// Returns the state to record: `interrupted` while work remains to be tried, `partial` for a shard or a run with gaps, and
+    /// otherwise `finished`.
     private func state(after outcome: RunOutcome) throws -> RunRecord.State {
         if outcome.isInterrupted { return .interrupted }
         var isComplete = outcome.isComplete && !recorded.part.isShard
@@ -199,39 +212,52 @@ package final class Runner {
 
     /// Generates the missing videos, scores them, and then computes the distribution metrics.
     private func complete() throws {
-        if recorded.part != .joined {
-            intake.files.removeAbandoned()
-            defer { pipeline.rest() }
-            if let delegate { try follow(delegate) }
-            if let rule = recorded.resolved.plan.hashed.stopping, !recorded.wasFinished {
-                try workUntilDecided(by: rule)
-            } else if delegate == nil {
-                try work { recorded.assignment.selects(variantIndex: $0.variantIndex) }
-            }
-            endPrograms(except: nextPlan)
-            if !recorded.wasFinished { try intake.files.completeCustomVideos() }
-            try scorer.inspectMissing()
-        } else {
-            _ = try intake.discardMisreadVideos()
-            try scorer.withholdScoresInQuestion()
-        }
+        if recorded.part == .joined { try reviewMergedShards() } else { try generateAndScore() }
+        // The successor does the remaining steps.
         if try isSuperseded { return }
-        if !recorded.wasFinished {
-            try recorded.saveRatings()
-            let read = try references.read()
-            if !recorded.part.isShard { try evaluateSets(against: read) }
-        } else if try recorded.store.hasUncalibratedSets(
-            run: recorded.id, code: recorded.origin.engine?.code, revision: SetValue.currentCalibration)
-        {
-            try recalibrateSets()
+        if recorded.wasFinished { try revisitFinishedRun() } else { try addRatingsAndSetValues() }
+    }
+
+    /// Discards the results that a shard has accepted from its own videos, but that the videos of all shards put in doubt.
+    private func reviewMergedShards() throws {
+        _ = try intake.discardMisreadVideos()
+        try scorer.withholdScoresInQuestion()
+    }
+
+    /// Generates and scores the videos of this process's part. A coordinator waits for its workers to do that.
+    private func generateAndScore() throws {
+        intake.files.removeAbandoned()
+        defer { pipeline.rest() }
+        if let delegate { try follow(delegate) }
+        if let rule = recorded.resolved.plan.hashed.stopping, !recorded.wasFinished {
+            // A coordinator comes here too: it repeats the workers' tests, reports them and removes the unneeded videos.
+            try workUntilDecided(by: rule)
+        } else if delegate == nil {
+            try work { recorded.assignment.selects(variantIndex: $0.variantIndex) }
         }
-        if recorded.wasFinished {
-            for path in try recorded.changedFiles() {
-                sharedWork.observer.report(
-                    .routine(
-                        "\(path) changed after it was scored; the experiment keeps the values of the file as it was"
-                    ))
-            }
+        endPrograms(except: nextPlan)
+        if !recorded.wasFinished { try intake.files.completeCustomVideos() }
+        try scorer.inspectMissing()
+    }
+
+    /// Stores the ratings from the user's tables and the distribution metrics. A shard only computes the features of its share
+    /// of the reference videos, for the merge to use.
+    private func addRatingsAndSetValues() throws {
+        try recorded.saveRatings()
+        let referenceFeatures = try references.read()
+        if !recorded.part.isShard { try evaluateSets(against: referenceFeatures) }
+    }
+
+    /// Updates the outdated error estimates of a run that was finished before, and names the files that have changed since.
+    private func revisitFinishedRun() throws {
+        let hasOutdatedEstimates = try recorded.store.hasUncalibratedSets(
+            run: recorded.id, code: recorded.origin.engine?.code, revision: SetValue.currentCalibration)
+        if hasOutdatedEstimates { try recalibrateSets() }
+        for path in try recorded.changedFiles() {
+            sharedWork.observer.report(
+                .routine(
+                    "\(path) changed after it was scored; the experiment keeps the values of the file as it was"
+                ))
         }
     }
 
@@ -273,6 +299,7 @@ package final class Runner {
         if try intake.discardMisreadVideos() { try completeVideos(isWanted) }
     }
 
+    /// Generates the wanted videos that are missing. Unless the run was finished, it also scores those that exist already.
     private func completeVideos(_ isWanted: (RunVideo) -> Bool) throws {
         let missing = try recorded.resolved.makesVideos ? intake.missing().filter(isWanted) : []
         guard !missing.isEmpty else {
@@ -281,10 +308,10 @@ package final class Runner {
         }
         let addresses = Set(missing.map(VideoAddress.init))
         let existing = try recorded.videos().filter { isWanted($0) && !addresses.contains(VideoAddress($0)) }
-        if !hasTriedReferences, let warning = try references.warningBeforeGenerating() {
+        if !hasCheckedReferences, let warning = try references.warningBeforeGenerating() {
             sharedWork.observer.report(.warning(warning))
         }
-        hasTriedReferences = true
+        hasCheckedReferences = true
         try pipeline.complete(
             missing, existing: recorded.wasFinished ? [] : existing, references: references)
     }
@@ -301,6 +328,7 @@ package final class Runner {
         try recorded.store.save(evaluation.values, failures: evaluation.failures, run: recorded.id)
     }
 
+    /// Computes and stores the distribution metrics. Features that were pruned from the database are computed again for that.
     private func evaluateSets(against references: ReferenceFeatures) throws {
         guard recorded.resolved.metrics.contains(where: { $0 is any SetMetric }) else {
             // Metrics may have lost their weights since the run was begun.

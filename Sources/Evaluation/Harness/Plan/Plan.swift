@@ -124,6 +124,7 @@ extension Plan {
         try testSets(in: part).map { configuration(of: $0, part) }
     }
 
+    /// Returns the options of one test set's run: those of the plan, overridden by the test set's own and then by the filter's.
     package func configuration(of testSet: PlannedTestSet, _ part: PlanFilter) -> RunConfiguration {
         guard origin != .configuration else { return run }
         func filled(_ path: String) -> String { path.replacing(Self.testSetField, with: testSet.name) }
@@ -134,6 +135,7 @@ extension Plan {
             testSet.scoresFolders
             ? .score(videos: run.folders, prompts: nil, images: nil)
             : .generate(testSet: testSet.id, files: testSet.data)
+        // Options that name files may contain `{suite}` too.
         let paths = testSet.values.of { $0.paths != nil }.mapValues { $0.mapTexts(filled) }
         run.apply(checked: testSet.values.replaced(by: paths))
         run.importedModels = testSet.importedModels
@@ -156,29 +158,37 @@ extension Plan {
     ///
     /// For example, `/v/seine/{suite}` and `/v/svd/{suite}` become `seine=/v/seine/{suite}` and `svd=/v/svd/{suite}`.
     private static func named(_ folders: [String]) -> [String] {
-        // The candidates for each name: the parts of the path before any other field or wildcard, without `{suite}`.
-        let parts = folders.map { folder -> [String] in
-            let fixed = folder.split(separator: "/").prefix { part in
-                !part.replacing(testSetField, with: "").contains(where: "{*?[".contains)
-            }
-            guard folder.hasPrefix("/"), !folder.contains("{model}"),
-                fixed.contains(where: { $0.contains(testSetField) })
-            else { return [] }
-            let isWholePath = fixed.count == folder.split(separator: "/").count
-            guard isWholePath || folders.count > 1 else { return [] }
-            return fixed.map { String($0.replacing(#/[-_.]\{suite\}|\{suite\}[-_.]?/#, with: "")) }.filter {
-                !$0.isEmpty
-            }
-        }
-
+        let candidates = folders.map { nameCandidates(in: $0, isOnlyEntry: folders.count == 1) }
         return folders.indices.map { index in
             // In `a/{suite}/videos` and `b/{suite}/videos`, the last part names no model.
-            let others = parts.indices.filter { $0 != index }.map { parts[$0] }
-            let distinctPart = parts[index].last { part in !others.contains { $0.contains(part) } }
+            let others = candidates.indices.filter { $0 != index }.map { candidates[$0] }
+            let distinctPart = candidates[index].last { part in !others.contains { $0.contains(part) } }
             return distinctPart.map { "\($0)=\(folders[index])" } ?? folders[index]
         }
     }
 
+    /// Returns the parts of a path that could name its model, such as `v` and `seine` for `/v/seine_{suite}/*.mp4`. The result is
+    /// empty for an entry that is to stay as it is.
+    private static func nameCandidates(in folder: String, isOnlyEntry: Bool) -> [String] {
+        // The reader of plan files makes all paths absolute, so any other entry has the form `NAME=PATH`.
+        let hasName = !folder.hasPrefix("/")
+        // A pattern with `{model}` takes the names from the files, and is rejected if it is given a name as well.
+        guard !hasName, !folder.contains("{model}") else { return [] }
+
+        // Only the parts before the first wildcard, or field other than `{suite}`, are the same for all videos.
+        let parts = folder.split(separator: "/")
+        let fixedParts = parts.prefix { part in
+            !part.replacing(testSetField, with: "").contains(where: "{*?[".contains)
+        }
+        guard fixedParts.contains(where: { $0.contains(testSetField) }) else { return [] }
+        let isPattern = fixedParts.count < parts.count
+        if isPattern, isOnlyEntry { return [] }
+
+        let fieldWithSeparator = #/[-_.]\{suite\}|\{suite\}[-_.]?/#
+        return fixedParts.map { String($0.replacing(fieldWithSeparator, with: "")) }.filter { !$0.isEmpty }
+    }
+
+    /// Returns the error for a problem of the plan. It names the line only if the plan comes from a file.
     func problem(_ text: String, at line: Int) -> RunnerError {
         .plan(
             file: file,
