@@ -13,7 +13,8 @@ import Tensor
 ///     this process (VideoMaker) ────┘
 ///
 /// The stages run at the same time, except where they need the same device. Then they take turns: a round of a few samples is
-/// generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to free its memory.
+/// generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to free its memory. The workers
+/// are the processes of custom models. A bundled model is a built-in one, which runs in this process.
 ///
 /// Several processes may work on one run. Each claims a video in the database before it works on it, and skips the videos that
 /// others hold until it has nothing else to do.
@@ -33,6 +34,7 @@ package final class GenerationPipeline {
     private var unscored: Set<VideoAddress> = []
     /// Videos that other processes hold are left for the end, so that nobody waits while there is other work.
     private var claimedByOthers: [RunVideo] = []
+    /// Stores interim values of the distribution metrics while videos are generated.
     private var sets: PreliminarySets?
 
     private var run: RecordedRun { intake.run }
@@ -64,6 +66,7 @@ package final class GenerationPipeline {
         try intake.background.finish()
     }
 
+    /// Chooses among three schedules, by which stages can run at the same time. `feeder` is nil without videos of custom models.
     private func generateAndScore(_ videos: [RunVideo]) throws {
         let feeder = feeder(for: videos)
         let hasBundledModel = videos.contains { resolved.sources[$0.variantIndex].isBundledModel }
@@ -145,6 +148,7 @@ extension GenerationPipeline {
         if resolved.features.memory(of: features) > Self.largeNetworkBytes { maker.rest() }
     }
 
+    /// Ends the processes of all custom models. They share one pool, so `rest` on any of them is enough.
     private func endWorkers() { resolved.customModels.first?.rest() }
 }
 
@@ -265,25 +269,28 @@ extension GenerationPipeline {
         let missing = try intake.missing().filter { toGenerate.contains(VideoAddress($0)) }
         try makeInThisProcess(missing.filter { !isCustom($0) }, waits: true)
         let custom = missing.filter(isCustom)
-        if !custom.isEmpty {
-            _ = try share.work(
-                .generate, custom, done: addresses.count - custom.count, total: addresses.count, waits: true,
-                together: { $0.count }, remaining: { [intake] in try intake.needs($0) ? () : nil },
-                attempt: { [self] claimed in
-                    // The feeder's claims are granted, because this process has them already.
-                    let videos = claimed.map(\.video)
-                    guard let feeder = feeder(for: videos),
-                        feeder.beginTurn(through: videos, endsWorkers: false)
-                    else { return }
-                    makeRoom(forBundledModel: false)
-                    feeder.work()
-                    intake.queue.waitForEarlierJobs()
-                    try intake.check()
-                })
-            if freesGPUForScoring { endWorkers() }
-        }
+        if !custom.isEmpty { try generateOnceClaimed(custom) }
         intake.queue.waitForEarlierJobs()
         unscored.formUnion(wanted)
         try scoreStored(waits: true)
+    }
+
+    /// Waits until other processes release these videos of custom models, and generates those that are still missing then.
+    private func generateOnceClaimed(_ custom: [RunVideo]) throws {
+        // `remaining` returns nil for a video that needs no more work. There is nothing else to pass on, hence the empty tuple.
+        _ = try share.work(
+            .generate, custom, done: addresses.count - custom.count, total: addresses.count, waits: true,
+            together: { $0.count }, remaining: { [intake] in try intake.needs($0) ? () : nil },
+            attempt: { [self] claimed in
+                // The feeder's claims are granted, because this process has them already.
+                let videos = claimed.map(\.video)
+                guard let feeder = feeder(for: videos), feeder.beginTurn(through: videos, endsWorkers: false)
+                else { return }
+                makeRoom(forBundledModel: false)
+                feeder.work()
+                intake.queue.waitForEarlierJobs()
+                try intake.check()
+            })
+        if freesGPUForScoring { endWorkers() }
     }
 }

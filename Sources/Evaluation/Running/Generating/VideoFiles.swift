@@ -9,6 +9,9 @@ import StoredWork
 import Tensor
 
 /// Writes generated videos to their places, and records them with their times. Different videos may be written in parallel.
+///
+/// A video arrives as frames in memory, as a file that a custom model has written, or frame by frame (`stream`). In each case,
+/// `path` is where it belongs, and `target` is where it is written. They differ only if a file is at `path` already.
 package struct VideoFiles {
     let run: RecordedRun
     let share: SharedWork
@@ -155,6 +158,7 @@ package struct VideoFiles {
             height: height, framesPerSecond: framesPerSecond)
     }
 
+    /// Records a written video in the database, with the time of each stage, and counts it. `writing` is in seconds.
     private func finish(
         _ runVideo: RunVideo, _ video: GeneratedVideo, _ file: VideoFile, _ times: GenerationTimes,
         writing: Double,

@@ -47,6 +47,7 @@ final class VideoMaker {
             .generate, videos.filter { addresses.contains(VideoAddress($0)) }, done: done,
             total: videos.count,
             waits: waits,
+            // A batch is the next videos of one variant, as many as its generator makes together.
             together: { [self] remainingVideos in
                 try intake.check()
                 guard let variantIndex = remainingVideos.first?.variantIndex, !intake.hasStopped(variantIndex)
@@ -57,6 +58,7 @@ final class VideoMaker {
                     try batchSize(of: variantIndex),
                     remainingVideos.prefix { $0.variantIndex == variantIndex }.count)
             },
+            // Nil means that a video needs no more work. There is nothing else to pass on, hence the empty tuple.
             remaining: { [intake] in try intake.needs($0) ? () : nil },
             attempt: { [self] claimed in
                 do {
@@ -95,9 +97,11 @@ final class VideoMaker {
         }
         guard let generator, let first = wanted.first else { return }
 
+        // The time for which the model has been idle since its last batch is divided among these videos, as their waiting time.
         let idle = isModel ? idleSince.map { share.uptime() - $0 } : nil
         let waiting = (idle ?? 0) / Double(wanted.count)
         defer { if isModel { idleSince = share.uptime() } }
+        // A long video is written to its file frame by frame.
         if videos.count == 1, let stream = generator.abilities.stream, stream.streams {
             return try intake.store(first.video) {
                 try intake.files.stream(
@@ -195,6 +199,7 @@ private final class LoadedGenerator {
         guard case .generator(let load) = resolved.sources[variantIndex].producer else { return nil }
         // A control has no networks, so it need not displace those of a model.
         guard resolved.sources[variantIndex].isBundledModel else { return try load() }
+        // Variants with the same `model` share their networks, which can then stay loaded.
         let model = resolved.sources[variantIndex].model
         let loadedModel = current.flatMap { resolved.sources[$0.variantIndex].model }
         if model == nil || model != loadedModel { rest() }

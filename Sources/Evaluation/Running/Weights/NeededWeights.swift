@@ -17,6 +17,7 @@ package struct NeededWeights: Sendable {
     /// A missing file, and what it is needed for.
     private struct Need: Sendable {
         var file: OfficialFile
+        /// The ids of the metrics that need it. It is empty if only a generator does, and for a list of prompts.
         var metrics: [String]
         /// Whether a generator cannot work without it.
         var isRequired = false
@@ -50,29 +51,8 @@ package struct NeededWeights: Sendable {
             guard testSetRegistry.ids.contains(configuration.task.testSet) else { continue }
             let definition = try testSetRegistry.definition(configuration.task.testSet)
             let weights = configuration.weights ?? definition.weights.rawValue
-            if configuration.task.isGenerating {
-                let settings = SettingResolver(configuration)
-                for generator in configuration.generators {
-                    for options in settings.firstFrameOptions(of: generator) {
-                        for choice in settings.weights(of: generator, otherwise: weights) {
-                            add(
-                                generator.original?.id ?? generator.id, weights: choice,
-                                beside: settings.otherWeights(of: generator, before: weights),
-                                options: options)
-                        }
-                    }
-                }
-            }
-            let ofMetrics = WeightChoice(configuration.metricWeights(on: definition))
-            guard ofMetrics.includesOfficial else { continue }
-            let main = configuration.addsMainMetrics ? MetricInfo.usualIDs : []
-            let usual = main + definition.metrics + (definition.imageMetrics ?? [])
-            let names = (configuration.usesDefaultMetrics ? usual : []) + configuration.chosenMetrics
-            for id in names.flatMap(MetricRegistry.ids) {
-                for file in try OfficialFile.files(forMetrics: id) {
-                    add(file, for: id, weights: ofMetrics)
-                }
-            }
+            if configuration.task.isGenerating { addGenerators(of: configuration, weights: weights) }
+            try addMetrics(of: configuration, on: definition)
         }
     }
 
@@ -156,6 +136,36 @@ package struct NeededWeights: Sendable {
     /// Whether any of the files is there by now.
     package var hasArrivals: Bool { needs.contains { locator.officialFile(for: $0.file) != nil } }
 
+    /// Adds the files of each generator, for every choice of weights and first frames that its variants have.
+    ///
+    /// - Parameter weights: those of the variants that name none.
+    private mutating func addGenerators(of configuration: RunConfiguration, weights: String) {
+        let settings = SettingResolver(configuration)
+        for generator in configuration.generators {
+            for options in settings.firstFrameOptions(of: generator) {
+                for choice in settings.weights(of: generator, otherwise: weights) {
+                    add(
+                        generator.original?.id ?? generator.id, weights: choice,
+                        beside: settings.otherWeights(of: generator, before: weights), options: options)
+                }
+            }
+        }
+    }
+
+    /// Adds the files of every metric that the run may compute. `used(by:)` narrows them down once there is a plan.
+    private mutating func addMetrics(of configuration: RunConfiguration, on definition: TestSetDefinition)
+        throws
+    {
+        let weights = WeightChoice(configuration.metricWeights(on: definition))
+        guard weights.includesOfficial else { return }
+        let main = configuration.addsMainMetrics ? MetricInfo.usualIDs : []
+        let defaults = main + definition.metrics + (definition.imageMetrics ?? [])
+        let names = (configuration.usesDefaultMetrics ? defaults : []) + configuration.chosenMetrics
+        for id in names.flatMap(MetricRegistry.ids) {
+            for file in try OfficialFile.files(forMetrics: id) { add(file, for: id, weights: weights) }
+        }
+    }
+
     /// Adds the missing official files of a generator. Networks without published weights add none.
     private mutating func add(
         _ generator: String, weights: String, beside others: WeightChoice, options: GeneratorOptionValues
@@ -169,6 +179,7 @@ package struct NeededWeights: Sendable {
         for model in models ?? [] where model.weights.includesOfficial { add(model) }
     }
 
+    /// Adds the missing official files of one model, and marks which of them are required and which have a fallback.
     private mutating func add(_ needed: NeededModel) {
         let sourcesToday = (try? locator.sources(of: needed.networks, in: needed.weights)) ?? []
         // Downloading is useless if the model has a network without a published file, and no source supplies that network
@@ -182,10 +193,11 @@ package struct NeededWeights: Sendable {
 
         for network in needed.networks {
             guard let file = try? OfficialFile.file(for: network) else { continue }
-            let model = OfficialFile.all.filter {
+            // A file may be published in a collection, such as the networks and configuration files of one model.
+            let collection = OfficialFile.all.filter {
                 $0 == file || ($0.collection != nil && $0.collection == file.collection)
             }
-            for part in model {
+            for part in collection {
                 guard let index = add(part, for: nil, weights: needed.weights) else { continue }
                 if isUsefulAlone { needs[index].isUsefulAlone = true }
                 if part == file, locator.hasAlternative(for: network, in: needed.weights) {
@@ -195,8 +207,10 @@ package struct NeededWeights: Sendable {
 
             var required = locator.hasAlternative(for: network, in: needed.weights) ? [] : [file]
             // Only a whole official model is opened by its configuration files. A tokenizer is built in.
-            if needed.weights == .official, model.flatMap(\.networks).allSatisfy(needed.networks.contains) {
-                required = model.filter { !$0.location.contains("/tokenizer/") }
+            if needed.weights == .official,
+                collection.flatMap(\.networks).allSatisfy(needed.networks.contains)
+            {
+                required = collection.filter { !$0.location.contains("/tokenizer/") }
             }
             for index in needs.indices where required.contains(needs[index].file) {
                 needs[index].isRequired = true
@@ -273,8 +287,9 @@ package struct NeededWeights: Sendable {
         try fetcher { _ in }.survey(needs.map(\.file)) { hosts in
             observer.note("waiting for a response from \(hosts.joined(separator: ", "))")
         }
-        var missing: [DownloadError.Attempt] = []
+        var failedAttempts: [DownloadError.Attempt] = []
         var isAnnounced = false
+        // The models that use their fallback after a failed download. Their other files are skipped unless useful alone.
         var incompleteModels: Set<String> = []
         let ordered = needs.filter(\.isRequired) + needs.filter { !$0.isRequired }
         for (index, need) in ordered.enumerated() {
@@ -296,11 +311,13 @@ package struct NeededWeights: Sendable {
                 for warning in fetched.warnings { observer.report(.warning(warning)) }
                 observer.advance(.download, done: index + 1)
             } catch let error as DownloadError {
-                missing += try doWithout(need, after: error, telling: observer)
+                failedAttempts += try doWithout(need, after: error, telling: observer)
                 if need.hasFallback { incompleteModels.insert(need.file.fetchName) }
             }
         }
-        for refusal in missing.filter(\.isRefusedByProxy).map(\.reason).uniqued() { observer.note(refusal) }
+        for refusal in failedAttempts.filter(\.isRefusedByProxy).map(\.reason).uniqued() {
+            observer.note(refusal)
+        }
     }
 
     /// Returns the attempts that brought no file.

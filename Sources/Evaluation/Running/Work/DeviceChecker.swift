@@ -92,6 +92,9 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
         self.record = record
     }
 
+    /// Checks a graph before the results of a forward pass are used, unless it has been verified.
+    ///
+    /// - Parameter compare: computes the graph with the reference too, and returns the difference.
     package func check(_ graph: ComparedGraph, compare: () throws -> CPUComparison.Result) throws {
         try state.withLock { state in
             if let failure = state.failure { throw failure }
@@ -101,36 +104,50 @@ package final class DeviceChecker: DeviceChecking, @unchecked Sendable {
             let isPowerOfTwo = state.calls[graph]?.nonzeroBitCount == 1
             guard isPowerOfTwo else { return }
 
-            var comparison = DeviceComparison(
-                network: graph.network.name, weights: graph.network.weights, device: device.kind,
-                arithmetic: graph.arithmetic, difference: isSkipped ? nil : remembered(graph))
-            var isVerified = true
-            if !isSkipped, comparison.difference == nil {
-                let result = try measure(graph, compare)
-                comparison.difference = result.difference
-                guard !comparison.isGross, result.difference <= (result.limit ?? .infinity) else {
-                    let failure = WrongDevice(device: device.name, comparison: comparison)
-                    state.failure = failure
-                    throw failure
-                }
-                isVerified = result.isConclusive
-                if isVerified { remember(result.difference, of: graph) }
-            }
+            let (comparison, isVerified) = try compareGraph(graph, &state, compare)
             if !isSkipped, device != .cpu {
                 state.failure = checkOperations(of: graph, &state)
                 if let failure = state.failure { throw failure }
             }
             if comparison.exceedsRounding, state.warned.insert(comparison.network).inserted {
-                let option = device == .cpu ? "--precision fp32" : "--device cpu"
-                note(
-                    .warning(
-                        "on \(device.name), \(comparison.network) differs from \(reference) by \(comparison.differenceText), "
-                            + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with \(option)"
-                    ))
+                warn(of: comparison)
             }
             try record(comparison)
             if isVerified { state.verified.insert(graph) }
         }
+    }
+
+    /// Returns how much a graph differs from the reference. It is measured unless the cache has it or checks are switched off.
+    ///
+    /// `isVerified` is false if the measurement has proved nothing.
+    ///
+    /// - Throws: `WrongDevice` for a gross difference. `state` keeps that error, so that all later checks throw it too.
+    private func compareGraph(
+        _ graph: ComparedGraph, _ state: inout State, _ compare: () throws -> CPUComparison.Result
+    ) throws -> (comparison: DeviceComparison, isVerified: Bool) {
+        var comparison = DeviceComparison(
+            network: graph.network.name, weights: graph.network.weights, device: device.kind,
+            arithmetic: graph.arithmetic, difference: isSkipped ? nil : remembered(graph))
+        guard !isSkipped, comparison.difference == nil else { return (comparison, true) }
+
+        let result = try measure(graph, compare)
+        comparison.difference = result.difference
+        guard !comparison.isGross, result.difference <= (result.limit ?? .infinity) else {
+            let failure = WrongDevice(device: device.name, comparison: comparison)
+            state.failure = failure
+            throw failure
+        }
+        if result.isConclusive { remember(result.difference, of: graph) }
+        return (comparison, result.isConclusive)
+    }
+
+    private func warn(of comparison: DeviceComparison) {
+        let option = device == .cpu ? "--precision fp32" : "--device cpu"
+        note(
+            .warning(
+                "on \(device.name), \(comparison.network) differs from \(reference) by \(comparison.differenceText), "
+                    + "more than rounding in \(comparison.arithmetic) usually does; compare a few scores with \(option)"
+            ))
     }
 
     /// The name, for messages, of what results are compared with.
@@ -208,7 +225,8 @@ extension DeviceChecker {
         if let wrong = used.map({ comparison(of: $0, in: arithmetic) }).first(where: \.exceedsRounding) {
             return WrongDevice(device: device.name, comparison: wrong)
         }
-        // A refusal needs no stop here, because a network that has the operation fails by itself.
+        // The remaining cases differ slightly, or the device has rejected them. A rejection need not end the run here, because
+        // a network that has the operation fails by itself.
         let doubtful = used.map(\.operation).filter { operation in
             state.doubtedOperations[arithmetic, default: []].insert(operation).inserted
         }
@@ -229,6 +247,8 @@ extension DeviceChecker {
             arithmetic: arithmetic, difference: finding.error)
     }
 
+    /// Returns the test cases of single operations that the device does not pass, from the cache if possible. A case without an
+    /// `error` is one that the device has rejected.
     private func failedCases(in arithmetic: String) -> [OperationCheck.Finding] {
         let path = path(of: ["failed cases", arithmetic])
         let stored = try? String(contentsOfFile: path, encoding: .utf8)

@@ -40,6 +40,7 @@ package struct FeatureReader {
         let view: FrameView
         /// The format of the whole file, with the true number of frames.
         var file: VideoMetadata
+        /// The features that this pass has computed, and those that failed.
         fileprivate var made = VideoFeatureAccumulator.Result()
         /// The time of decoding, or nil if the database had all features.
         var decodeSeconds: Double?
@@ -169,7 +170,10 @@ package struct FeatureReader {
             areImages: properties.traits.contains(.setOfImages))
     }
 
-    /// Decodes a video and makes those of some features that the store lacks.
+    /// Decodes a video and computes those of the `wanted` features that the store lacks.
+    ///
+    /// `clip` and then `view` select the frames that the networks and the inspector get. `known` is the true number of frames,
+    /// which replaces the one that the container states.
     private func pass(
         over path: String, _ content: String, _ clip: ClipSpec?, _ view: FrameView,
         frames known: Int?,
@@ -183,22 +187,24 @@ package struct FeatureReader {
         let keys = try cache.missing(wanted, of: [result.subject])[0]
         let reader = try clip.map { try ClipReader($0, in: source, decoder: environment.decoder) }
         let nextFrame = reader?.next ?? source.next
+        // Only opening and decoding count as the time of decoding. The next batch is decoded on another thread.
         var seconds = environment.uptime() - begin
-        let ahead = FramesAhead { [environment] in
+        let batches = FramesAhead { [environment] in
             let begin = environment.uptime()
             defer { seconds += environment.uptime() - begin }
             var images: [RGBImage] = []
             while images.count < Self.batch, let image = try nextFrame() { images.append(image) }
             return images
         }
-        defer { ahead.stop() }
+        defer { batches.stop() }
         let accumulator = try networks.begin(keys, of: result.metadata)
-        // If the estimate is wrong, the report decodes the video again.
+        // The frames for the report are chosen before the length is certain. If it is wrong, the report decodes the video again.
         let expectedFrames = metadata.frames ?? source.properties.expectedFrames
         let shown = Set(expectedFrames.map(ShownFrames.indices) ?? [])
         var frames = 0
         var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
-        while case let images = try ahead.next(), let first = images.first {
+        while case let images = try batches.next(), let first = images.first {
+            // The first frame gives the true size, and lets the reference clip follow the crop of `--protocol common`.
             if frames == 0 {
                 result.file.width = first.width
                 result.file.height = first.height
@@ -210,11 +216,12 @@ package struct FeatureReader {
             for (index, image) in zip(frames..., images) where shown.contains(index) {
                 result.shown[index] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
             }
-            let seen = try view.frames(images, from: frames, of: path)
+            let scoredFrames = try view.frames(images, from: frames, of: path)
             frames += images.count
-            guard !seen.isEmpty else { continue }
-            if metadata.areImages != true { for image in seen { inspector.add(image) } }
-            accumulator.append(seen) { try real?.joined(to: $0) }
+            guard !scoredFrames.isEmpty else { continue }
+            if metadata.areImages != true { for image in scoredFrames { inspector.add(image) } }
+            // The closure gives paired features each frame together with its reference frame.
+            accumulator.append(scoredFrames) { try real?.joined(to: $0) }
         }
         guard frames > 0 else { throw MediaError.noFrames(path: path, found: "none") }
         result.file.frames = frames

@@ -13,25 +13,31 @@ import Tensor
 
 /// The reference videos of distribution metrics that are not themselves scored, with their features in the database.
 ///
-/// They go through the same `VideoPipeline` as scored videos.
+/// They go through the same `VideoPipeline` as scored videos. The videos of one value are all of one of two kinds:
+///
+/// - Clips that are cut from the samples' own real videos. Each has its `sample`.
+/// - Whole files, such as a separate set. None has a `sample`, although its file may be named after one.
+///
+/// A video of either kind serves all variants, or only the one at its `variantIndex`.
 package struct ReferenceFeatures {
     private struct Video {
         let path: String
         /// SHA-256 of the file.
         var hash: String?
         /// The entry for the reference set, or nil if the video cannot be read.
-        var video: SetVideo?
+        var entry: SetVideo?
         /// Why it lacks features.
         var failures: [FeatureKey: Reason] = [:]
         var traits: [FileTrait] = []
         /// See `ReferenceVideo.variantIndex`.
         var variantIndex: Int?
+        /// See `ReferenceVideo.sample`.
         var sample: String?
 
-        /// Whether the file can be read. One that ends before its clip is readable, although `video` is nil.
+        /// Whether the file can be read. One that ends before its clip is readable, although `entry` is nil.
         var isReadable: Bool {
             if case .tooShort = failures.values.first?.unnamed { return true }
-            return video != nil
+            return entry != nil
         }
     }
 
@@ -42,7 +48,7 @@ package struct ReferenceFeatures {
         let hash: String?
 
         /// The number under which a process reserves this job in the database, so that no other reads the video at the same
-        /// time. It is equal for equal contents, and above the id of any row.
+        /// time. The first 11 hex digits of the hash make it equal for equal contents, and 2⁴⁸ puts it above the id of any row.
         var claim: Int64 { (1 << 48) + (hash.flatMap { Int64($0.prefix(11), radix: 16) } ?? Int64(index)) }
 
         /// Does nothing, because the features are looked up when the video is read.
@@ -70,7 +76,7 @@ package struct ReferenceFeatures {
             video.hash = job.hash
             video.variantIndex = job.reference.variantIndex
             video.sample = job.reference.sample
-            video.video?.sample = job.reference.sample
+            video.entry?.sample = job.reference.sample
             pipeline.reader.cache.store.release(video: job.claim)
             pipeline.share.tell { observer in
                 videos[job.index] = video
@@ -96,6 +102,7 @@ package struct ReferenceFeatures {
         self.videos = videos
     }
 
+    /// Reads one reference video, and stores the features that the database lacks.
     private static func read(
         _ reference: ReferenceVideo, hash: String, _ keys: [FeatureKey], _ pipeline: VideoPipeline
     ) throws -> Video {
@@ -117,7 +124,7 @@ package struct ReferenceFeatures {
                 extractors: cache.extractors(of: fresh.map(\.key)), traits: [hash: pass.traits])
         }
         return Video(
-            path: path, video: SetVideo(content: pass.content, metadata: pass.metadata),
+            path: path, entry: SetVideo(content: pass.content, metadata: pass.metadata),
             failures: features.compactMapValues {
                 if case .failure(let error) = $0.tensor { Reason(error) } else { nil }
             }, traits: pass.wasDecoded ? pass.traits : try cache.store.traits(content: hash))
@@ -158,34 +165,47 @@ extension ReferenceFeatures {
     var unreadable: [String] { videos.filter { !$0.isReadable }.map(\.path) }
 
     /// Whether they are sets of images.
-    var areImages: Bool { videos.contains { $0.video?.metadata.areImages == true } }
+    var areImages: Bool { videos.contains { $0.entry?.metadata.areImages == true } }
 
-    /// Returns the videos that have the features which a metric reads.
+    /// Returns the reference set that a metric compares a variant with.
     ///
     /// - Parameters:
-    ///   - variantIndex: the position of the variant that is compared with them.
-    ///   - samples: those of its videos, in their order. Error estimates pair two sets by position. Where the names of the
-    ///     files give other pairs, each video gets its sample.
+    ///   - variantIndex: the position of the variant; nil selects only the videos that serve all variants.
+    ///   - samples: the samples of the variant's videos, in their order.
     func videos(for metric: MetricDescriptor, variantIndex: Int? = nil, samples: [String] = []) -> [SetVideo]
     {
-        let used = videos.filter { video in
+        let usable = videos.filter { video in
             let isForVariant = video.variantIndex == nil || video.variantIndex == variantIndex
             let hasFeatures = metric.frameFeatures.allSatisfy { video.failures[$0] == nil }
-            guard isForVariant, hasFeatures, let entry = video.video else { return false }
+            guard isForVariant, hasFeatures, let entry = video.entry else { return false }
             return metric.takesImages || entry.metadata.areImages != true
         }
-        let setVideos = used.compactMap(\.video)
-        if videos.contains(where: { $0.sample != nil }) {
-            let bySample = Dictionary(grouping: setVideos, by: \.sample)
-            return samples.compactMap { bySample[$0]?.first }
-        }
-        guard let owners = VideoSets.owners(of: used.map(\.path), among: samples), owners != samples else {
-            return setVideos
-        }
-        return setVideos.indices.map { index in
-            var video = setVideos[index]
-            video.sample = owners[index] ?? "reference video \(index)"
-            return video
+        // Either all videos have a sample or none has, so those of other variants cannot change this answer.
+        let areClipsOfSamples = videos.contains { $0.sample != nil }
+        return areClipsOfSamples
+            ? Self.clips(of: samples, among: usable) : Self.wholeFiles(usable, pairedWith: samples)
+    }
+
+    /// Returns the clip of each sample that has one, in the order of `samples`.
+    private static func clips(of samples: [String], among usable: [Video]) -> [SetVideo] {
+        let bySample = Dictionary(grouping: usable.compactMap(\.entry), by: \.sample)
+        return samples.compactMap { bySample[$0]?.first }
+    }
+
+    /// Returns all the files, and gives them their samples if pairing by position would be wrong.
+    ///
+    /// Error estimates pair the videos of two sets by position, unless the videos have samples. For the samples `cat` and `dog`,
+    /// the files `dog.mp4` and `cat.mp4` therefore get the samples that they are named after. A further file `bird.mp4` gets a
+    /// placeholder that matches no sample.
+    private static func wholeFiles(_ usable: [Video], pairedWith samples: [String]) -> [SetVideo] {
+        let entries = usable.compactMap(\.entry)
+        guard let samplesOfFiles = VideoSets.owners(of: usable.map(\.path), among: samples),
+            samplesOfFiles != samples
+        else { return entries }
+        return entries.indices.map { index in
+            var entry = entries[index]
+            entry.sample = samplesOfFiles[index] ?? "reference video \(index)"
+            return entry
         }
     }
 
@@ -205,6 +225,6 @@ extension ReferenceFeatures {
                 let names = group.videos.count > 1 ? "\(group.names(atMost: 3)): " : ""
                 return (group.videos.count, SetValue.Caution.unusedPrefix + names + group.reason)
             }
-        return lines.map { .init("Reference videos, \($0) of \(videos.count)", $1) }
+        return lines.map { count, text in .init("Reference videos, \(count) of \(videos.count)", text) }
     }
 }

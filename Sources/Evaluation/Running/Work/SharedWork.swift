@@ -89,9 +89,10 @@ package final class SharedWork {
     /// Works through `videos`. Returns those that other processes hold, unless it waits for them.
     ///
     /// - Parameters:
+    ///   - done: how many of the stage's `total` videos were finished before; both only serve to show progress.
     ///   - waits: whether videos that another process holds are retried when it releases them.
     ///   - lanes: how many groups are worked on at once; the threads are divided among them.
-    ///   - together: how many of the first of the videos that are left go together.
+    ///   - together: gets the untried videos, and returns how many of the first ones form the next group.
     ///   - remaining: what there is to do for a video; nil for nothing. Called by one thread at a time.
     ///   - attempt: is called with the claims held and must give them up; never without videos.
     func work<Video: Claimable, Task>(
@@ -103,6 +104,7 @@ package final class SharedWork {
         var pending = videos
         var finished = done
         var isShown = false
+        // Showing begins late if another stage is pinned at first.
         func show() {
             guard !isShown, pinned == nil else { return }
             isShown = true
@@ -127,23 +129,13 @@ package final class SharedWork {
                     try interruption.check()
                     let group = untried.prefix(max(try together(untried), 1))
                     untried = untried.dropFirst(group.count)
-                    var granted: [Video] = []
-                    for var video in group {
-                        switch store.claim(video: video.claim) {
-                        case .granted:
-                            // Other processes may have worked on it since it was listed.
-                            try video.refresh(from: store)
-                            granted.append(video)
-                        case .held(let process):
-                            claimedByOthers.append(video)
-                            waiting.holders[video.claim] = process
-                        }
-                    }
+                    let granted = try claim(group, adding: &claimedByOthers, &waiting)
                     let jobs = try releasing(granted) {
                         try granted.compactMap { video in try remaining(video).map { (video, $0) } }
                     }
-                    let ids = Set(jobs.map(\.0.claim))
-                    for video in granted where !ids.contains(video.claim) {
+                    // A video with nothing left to do is released at once, and counts as finished.
+                    let neededClaims = Set(jobs.map { video, _ in video.claim })
+                    for video in granted where !neededClaims.contains(video.claim) {
                         store.release(video: video.claim)
                     }
                     advance(granted.count - jobs.count)
@@ -167,7 +159,8 @@ package final class SharedWork {
                 }
             }
             guard waits else { return claimedByOthers }
-            if claimedByOthers.count == pending.count {
+            let areAllStillHeld = claimedByOthers.count == pending.count
+            if areAllStillHeld {
                 tell { waiting.announce(at: uptime(), $0) }
                 Thread.sleep(forTimeInterval: 0.2)
             } else {
@@ -176,6 +169,25 @@ package final class SharedWork {
             pending = claimedByOthers
         }
         return []
+    }
+
+    /// Claims the videos of a group, and returns those that this process has got. The others are added to `claimedByOthers`.
+    private func claim<Video: Claimable>(
+        _ group: ArraySlice<Video>, adding claimedByOthers: inout [Video], _ waiting: inout Waiting
+    ) throws -> [Video] {
+        var granted: [Video] = []
+        for var video in group {
+            switch store.claim(video: video.claim) {
+            case .granted:
+                // Other processes may have worked on it since it was listed.
+                try video.refresh(from: store)
+                granted.append(video)
+            case .held(let process):
+                claimedByOthers.append(video)
+                waiting.holders[video.claim] = process
+            }
+        }
+        return granted
     }
 
     /// Gives up the claims on `videos` if `body` fails.

@@ -15,6 +15,9 @@ import Workers
 /// 2. At most one pass over the frames makes all features that the store lacks, one forward per frame and network.
 /// 3. Every metric reads its features; one that fails does not keep the others from theirs.
 /// 4. Features and scores are committed in one transaction.
+///
+/// A `content` is the hash that identifies a video's file. A score is withheld, which records it as failed, while it is unclear
+/// which reference frames its video should be compared with; see `WithheldScores`.
 package struct VideoScorer {
     package let run: RecordedRun
     package let pipeline: VideoPipeline
@@ -46,10 +49,11 @@ package struct VideoScorer {
     ) throws -> [RunVideo] {
         let all = try run.videos()
         let videos = all.filter { $0.file != nil || run.isImported($0) }
-        let reopened = try withheld.update(with: all, of: run, pipeline)
+        // The videos of a variant whose scores are newly withheld or released are looked at even if they are not wanted.
+        let changedVariants = try withheld.update(with: all, of: run, pipeline)
         let completed = try store.completedMetrics(run: run.id, videos: videos.map(\.id))
         let unscored = videos.filter { missing(of: $0, completed, pruned) != nil }
-        let toScore = unscored.filter { isWanted($0) || reopened.contains($0.variantIndex) }
+        let toScore = unscored.filter { isWanted($0) || changedVariants.contains($0.variantIndex) }
         guard !toScore.isEmpty else { return [] }
         let total = all.count { $0.file != nil || $0.status == .planned || run.isImported($0) }
         let steps = VideoPipeline.Steps(
@@ -126,6 +130,7 @@ package struct VideoScorer {
         }
     }
 
+    /// Records an error that concerns the whole file. The video itself fails if it has never been read or its file has changed.
     private func fail(_ video: RunVideo, _ metrics: [any Metric], _ reason: Reason) throws {
         if video.file == nil || reason.isChange {
             try store.fail(video: video.id, cause: reason, origin: run.origin)
@@ -140,6 +145,9 @@ package struct VideoScorer {
         if !reason.isAbsence { share.tell { $0.report(.failure(of: run.describe(video), reason)) } }
     }
 
+    /// Does steps 1 to 3 for one video, and returns what step 4 commits.
+    ///
+    /// - Parameter begin: the uptime at which the work on this video began.
     /// - Throws: `MediaError` when the file cannot be read, and errors for one that has changed or crashed the program.
     private func score(
         _ runVideo: RunVideo, _ metrics: [any Metric], at path: String, content: String, since begin: Double
@@ -148,24 +156,28 @@ package struct VideoScorer {
         let file = try file(at: path, content, recorded: runVideo.file)
         let video = run.inputs.scored(runVideo, at: path, content: content)
         let cached = try cachedScores(metrics, of: video, runVideo, at: path)
-        let scored = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
-        let real =
-            scored.frameFeatures.contains(where: \.isPaired) ? pairer(of: runVideo, content: content) : nil
+        let uncached = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
+
+        // Get the features of the frames, the input image and the prompt. Paired features also need the reference clip.
+        let referencePairer =
+            uncached.frameFeatures.contains(where: \.isPaired) ? pairer(of: runVideo, content: content) : nil
         let pass = try reader.read(
             path, hash: content, view: FrameView(ofVideo: video.frames), known: file.map(VideoMetadata.init),
-            scored.frameFeatures, beside: real)
+            uncached.frameFeatures, beside: referencePairer)
         shown.keep(pass.shown, of: content, sample: runVideo.sample)
-        let frames = try reader.features(scored.frameFeatures, of: pass, at: path)
+        let frames = try reader.features(uncached.frameFeatures, of: pass, at: path)
         let rate = runVideo.file?.framesPerSecond ?? pass.file.framesPerSecond
         try keepFindings(of: pass, runVideo, sha256: content, fileRate: rate)
         var features = AvailableFeatures(
             sample: sample, metadata: pass.metadata, frames: frames,
-            image: try imageFeatures(scored.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
-            prompt: try reader.features(scored.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
+            image: try imageFeatures(uncached.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
+            prompt: try reader.features(uncached.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
         if let pairing = resolved.pairs?.pairing(of: run.inputs.video(runVideo)), pairing != FramePairing() {
             features.scoredPairs = pairing.scoredPairs(
                 inVideoOf: pass.file.frames ?? 0, reducedBy: pass.view.reduction)
         }
+
+        // Compute and time each score.
         var timings = pass.timings
         let scores = try metrics.compactMap { metric in
             let begin = share.uptime()
@@ -174,11 +186,12 @@ package struct VideoScorer {
             timings.append(Timing(stage: "score.\(metric.descriptor.id)", seconds: share.uptime() - begin))
             return score
         }
-        let whole = Timing(stage: "score", seconds: share.uptime() - begin, peakMemory: ProcessMemory.peak)
+        let total = Timing(stage: "score", seconds: share.uptime() - begin, peakMemory: ProcessMemory.peak)
         share.count { work in
-            work.scored += scored.count
+            work.scored += uncached.count
             if pass.wasDecoded { work.decoded += 1 }
         }
+
         let fresh = features.fresh
         // An imported video gets its file record when it is first read.
         var newFile: VideoFile?
@@ -192,7 +205,7 @@ package struct VideoScorer {
         return ScoredVideo(
             file: newFile,
             extractors: reader.cache.extractors(of: fresh.map(\.key)), features: fresh.map(\.record),
-            scores: scores, timings: [whole] + timings)
+            scores: scores, timings: [total] + timings)
     }
 
     /// Returns the database's record of a file, if it has one.
@@ -237,12 +250,16 @@ package struct VideoScorer {
     }
 
     /// Returns the features of the part of the input image that the model saw, or nil without an image.
+    ///
+    /// Two things can make that part smaller than the image: the `imageWindow`, which is the model's own crop, and the
+    /// `reduction`, with which `--protocol common` crops all videos to one format.
     private func imageFeatures(
         _ keys: [FeatureKey], of sample: Sample, _ video: ScoredFile, _ pass: FeatureReader.Pass,
         at path: String
     ) throws -> KnownFeatures? {
         guard let hash = video.inputs.image else { return nil }
-        guard video.imageWindow != nil || pass.view.reduction != nil, !keys.isEmpty else {
+        let mayBeCropped = video.imageWindow != nil || pass.view.reduction != nil
+        guard mayBeCropped, !keys.isEmpty else {
             return try reader.cache.features(keys, of: .image(hash)) {
                 try reader.networks.feature($0, of: firstFrame(of: sample, hash: hash))
             }
@@ -255,8 +272,8 @@ package struct VideoScorer {
         }
         do {
             let whole = try firstFrame(of: sample, hash: hash)
-            let made = pass.view.unreduced.metadata(of: pass.file)
-            let size = ReferenceWindow.Size(width: made.width, height: made.height)
+            let videoFormat = pass.view.unreduced.metadata(of: pass.file)
+            let size = ReferenceWindow.Size(width: videoFormat.width, height: videoFormat.height)
             var part = try video.imageWindow?.part(of: whole, for: size, firstFrame: startOfVideo)
             if let reduction = pass.view.reduction { part = (part ?? whole).part(keptBy: reduction) }
             return try reader.cache.features(keys, of: .image(part?.contentHash ?? hash)) {

@@ -35,6 +35,7 @@ extension KnownAnswer {
             .init("mean of its largest 5 %", .near(5.831, within: 1)),
         ]
     ) { bench in
+        // 5.831 is the length of the shift, √(5² + 3²). The feature has its two values in the opposite order.
         try bench.feature(.raftFlow8, of: moving(2, right: 5, down: -3, on: bench)).doubles.reversed()
     }
 
@@ -157,6 +158,7 @@ extension KnownAnswer {
             .pixels
         var sums = [Float](repeating: 0, count: side * side * 3)
         for (index, value) in pixels.enumerated() {
+            // A row of the square has 3 · side pixels of 3 channels, and a block is 3 pixels, or 9 values, wide.
             let row = index / (9 * side) / 3
             let column = index % (9 * side) / 9
             sums[(row * side + column) * 3 + index % 3] += Float(value)
@@ -193,6 +195,7 @@ extension KnownAnswer {
         let decoded = try autoencoder.decode(latent).mapped { $0 < -1 ? -1 : $0 > 1 ? 1 : $0 }
         let values = latent.doubles
         let mean = values.reduce(0, +) / Double(values.count)
+        // The values span −1…1, so the squared peak of the PSNR is 4.
         return [
             10 * log10(4 / meanSquaredError(decoded, image)),
             meanSquare(values.map { $0 - mean }).squareRoot(),
@@ -253,6 +256,7 @@ extension KnownAnswer {
         let right = try latent(of: iceCream(on: bench), model.autoencoder())
         let other = try moving(1, right: 0, down: 0, on: bench)[0].tensor(dividedBy: 127.5).mapped { $0 - 1 }
         let wrong = try latent(of: other.reshaped([1, side, side, 3]), model.autoencoder())
+        // The U-Net gets the first frame separately, so the sample has the others: `[1, F − 1, h, w, 4]`.
         let frames = model.configuration.unet.frames - 1
         let clean = Tensor.stacked(Array(repeating: right, count: frames)).reshaped(
             [1, frames] + right.shape[1...])
