@@ -56,28 +56,38 @@ public struct ResultFolder: Sendable {
     package init(scoring videos: [String]) {
         givenPath = ""
         isScoring = true
-        inputs = Set(videos.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).sorted()
-        // Several inputs, and files of a pattern, are called after the folder that they share.
+        let paths = Set(videos.map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().path }).sorted()
+        inputs = paths
+        name = Self.nameOfModels(videos) ?? Self.name(ofPaths: paths)
+    }
+
+    /// Joins the names of several models, as in `a-b`. Returns nil unless each argument names a model and the result is short.
+    private static func nameOfModels(_ videos: [String]) -> String? {
+        let modelNames = videos.map(modelName)
+        let joinedNames = Set(modelNames.compactMap(\.self)).sorted().joined(separator: "-")
+        let areSeveralModels = videos.count >= 2 && !modelNames.contains(nil)
+        return areSeveralModels && joinedNames.count <= longestName ? joinedNames : nil
+    }
+
+    /// Returns the name of a single input, or else that of the folder which all inputs share.
+    ///
+    /// For example, `/a/clips.csv` and the pattern `/a/clips/*.mp4` both give `clips`.
+    private static func name(ofPaths inputs: [String]) -> String {
+        // The parts of each path before its first wildcard or field.
         let parts = inputs.map { path in
             path.split(separator: "/").prefix { part in !part.contains { "*?[{".contains($0) } }
         }
         let common = parts.dropFirst().reduce(parts.first ?? []) { common, path in
             zip(common, path).prefix { $0 == $1 }.map(\.0)[...]
         }
-        // The folder for several models joins their names, as in `a-b`.
-        let modelNames = videos.map(Self.modelName)
-        let names = Set(modelNames.compactMap(\.self)).sorted().joined(separator: "-")
-        let areSeveralModels = videos.count >= 2 && !modelNames.contains(nil)
-        if areSeveralModels, names.count <= Self.longestName {
-            name = names
-            return
-        }
         let last = common.last.map(String.init) ?? "videos"
         let isSinglePath = inputs.count == 1 && parts[0].count == inputs[0].split(separator: "/").count
-        let kind = PathKind(at: inputs.first ?? "")
-        // A single NAME=FOLDER is called by its name.
-        let title = isSinglePath && kind == nil ? String(last.prefix { $0 != "=" }) : last
-        name = isSinglePath && kind != .folder ? (title as NSString).deletingPathExtension : title
+        guard isSinglePath else { return last }
+
+        let kind = PathKind(at: inputs[0])
+        // A path that does not exist may be NAME=FOLDER, which is called by its name.
+        let title = kind == nil ? String(last.prefix { $0 != "=" }) : last
+        return kind == .folder ? title : (title as NSString).deletingPathExtension
     }
 
     /// The largest number of characters in a name that joins several models.
@@ -158,9 +168,11 @@ public struct ResultFolder: Sendable {
     /// Reserves a default folder before `body` runs, so that `path` stays the same even if another command wants that name.
     /// If `body` throws, a new folder that has stayed empty is removed.
     package func claimed<Result>(during body: () throws -> Result) throws -> Result {
+        // The folder and its parents, innermost first, as far as they do not exist yet.
         let parents = sequence(first: path.standardizedPath, next: \.parentFolder)
         var newFolders = Array(parents.prefix { !$0.isEmpty && PathKind(at: $0) == nil })
         let claimed = try isNamed ? path : make()
+        // `make` may have chosen another number than `path` did, if another command was faster.
         if !newFolders.isEmpty { newFolders[0] = claimed }
         do {
             return try body()

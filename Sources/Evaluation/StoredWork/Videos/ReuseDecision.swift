@@ -48,17 +48,23 @@ package struct ReuseDecision {
     /// - Throws: `WorkerError.rejected` if videos disprove `--keep-videos`, and others would be generated in spite of it.
     package init(_ work: [Work], stores paths: [String], keepsVideos: Bool) throws {
         self.keepsVideos = keepsVideos
-        let hasModels = work.flatMap(\.resolved.sources).contains { $0.custom?.code.hasResults == true }
-        let inInt16 = work.filter { $0.resolved.plan.hashed.chosenMetricArithmetic != nil }
+        // The databases are opened only if a custom model has results, or if something is computed in int16 by default.
+        let hasCustomResults = work.flatMap(\.resolved.sources).contains {
+            $0.custom?.code.hasResults == true
+        }
+        let generatedInInt16 = work.filter { $0.resolved.plan.hashed.chosenMetricArithmetic != nil }
         let scoresInInt16 = work.contains { !Self.metricsInInt16(of: $0.resolved.plan).isEmpty }
-        let needsStores = hasModels || !inInt16.isEmpty || scoresInInt16
+        let needsStores = hasCustomResults || !generatedInInt16.isEmpty || scoresInInt16
         let stores = needsStores ? paths.uniqued().compactMap { try? Store(path: $0, access: .readOnly) } : []
         defer { for store in stores { try? store.close() } }
         for testSet in work {
             variants += try testSet.resolved.programs.map { try Self.variant($0, of: testSet, stores) }
         }
-        storedInFloat32 = try inInt16.reduce(0) { $0 + (try Self.countStoredOnlyInFloat32($1, stores)) }
+        storedInFloat32 = try generatedInInt16.reduce(0) {
+            $0 + (try Self.countStoredOnlyInFloat32($1, stores))
+        }
         scoredInFloat32 = try work.reduce(0) { $0 + (try Self.countScoredOnlyInFloat32($1, stores)) }
+        // An objection says why the edits cannot be harmless. It is an error only if new videos would join the old ones.
         if let objection = variants.filter(\.lacksVideos).compactMap(\.code.decision.objection).first {
             throw WorkerError.rejected(
                 path: "--keep-videos", reason: "\(objection). Undo the edit, or run without this flag.")
@@ -86,7 +92,9 @@ package struct ReuseDecision {
         for variant in plan.variants where variant.kind == .generated && variant.arithmetic == nil {
             let wanted = try videos(of: variant, in: plan.arithmetic, work, stores)
             let inFloat32 = try videos(of: variant, in: Precision.float32.rawValue, work, stores)
-            count += zip(wanted, inFloat32).count { $0.isInShard && !$0.isStored && $1.isStored }
+            count += zip(wanted, inFloat32).count { video, float32Video in
+                video.isInShard && !video.isStored && float32Video.isStored
+            }
         }
         return count
     }
@@ -152,10 +160,15 @@ package struct ReuseDecision {
         }
     }
 
-    package var warnings: [String] {
+    package var warnings: [String] { editWarnings + precisionWarnings }
+
+    /// The warnings about custom models and metrics that were edited or moved, and about a `--keep-videos` without effect.
+    private var editWarnings: [String] {
+        // The variants of one script get one warning if they have the same changes and the same fate.
         let changed = variants.filter { !$0.changes.isEmpty }
         var warnings = changed.grouped { [$0.program.name, "\($0.code.hasResults)"] + $0.changes }.map(
             warning)
+        // A twin is a model with the same files at other paths, as after moving its folder.
         let withResultsElsewhere = variants.filter { $0.code.decision.hasTwin && $0.changes.isEmpty }.map(
             \.program)
         warnings += withResultsElsewhere.uniqued(by: \.name).map { program in
@@ -169,6 +182,12 @@ package struct ReuseDecision {
                 "--keep-videos has no effect: \(objection ?? "it covers only edits since the last results in this folder")"
             )
         }
+        return warnings
+    }
+
+    /// The warnings about results in fp32 that are computed again in int16.
+    private var precisionWarnings: [String] {
+        var warnings: [String] = []
         if storedInFloat32 > 0 {
             warnings.append(
                 "\(CountText.text(storedInFloat32, "stored video")) in fp32 will be generated again in int16, the default for "
