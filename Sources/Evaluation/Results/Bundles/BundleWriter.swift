@@ -87,6 +87,7 @@ package struct BundleWriter {
             try removeEarlierBundle(from: folder.appendingPathComponent(name), note: note)
         }
 
+        // Lasting files are those that stay when a report is written again, such as the databases.
         try ReportFolder.update(folder, replacing: [], note: note) { files in
             try removeUnusedCopies(in: files)
             try files.removeLasting(named: Self.databaseName, except: databases)
@@ -154,6 +155,7 @@ package struct BundleWriter {
             }
 
             let home = home(of: run)
+            // A video's path is relative to the database, which lies in the bundle's folder or in `experiments/NAME`.
             let root = databaseFolder == "." ? "" : "../../"
             let start = root + (home == folder ? "" : home.lastPathComponent + "/")
             for file in stored.runVideos.compactMap(\.file) {

@@ -10,7 +10,7 @@ import StoredWork
 //
 // A factor is a setting that a sweep varies, such as `steps`, and a level is one of its values, such as `25`. In `--rename
 // NAME=TEXT`, the name may be that of a variant, model, factor, level, metric, test set or category. `things(named:)` finds out
-// which.
+// which. A `Choice` collects what the request selects and how it is printed; the functions here fill it.
 extension NameCatalog {
     /// Something that has a name in a table.
     private enum Named {
@@ -142,6 +142,7 @@ extension NameCatalog {
         func named(_ ids: [String?]) -> [Named] {
             titled.filter { ids.contains($0.id) }.map(Named.variant)
         }
+        // A text such as `cfg=7.5,steps=25` that fits exactly one variant means that variant, not a level.
         let described = self.variants(describedBy: name).map(\.id)
         if name.contains("="), described.count == 1 { return named(described) }
 
@@ -150,12 +151,15 @@ extension NameCatalog {
         if factors.contains(where: { $0.name == name }) { found.append(.factor(name)) }
         if testSets.contains(where: { $0.name == name }) { found.append(.testSet(name)) }
         if testSets.contains(where: { $0.categories.contains(name) }) { found.append(.category(name)) }
-        found += named([found.isEmpty ? variant(named: name) : titled.first { $0.title == name }?.id])
+        // Once the name means something else, only a variant with exactly that title counts too.
+        let variantID = found.isEmpty ? variant(named: name) : titled.first { $0.title == name }?.id
+        found += named([variantID])
         if design.variants.contains(where: { $0.model == name && !$0.levels.isEmpty }) {
             found.append(.model(name))
         }
         guard found.isEmpty else { return found }
 
+        // Nothing has this name exactly, so try metrics, other spellings of factors, and descriptions of variants.
         let ids = metrics(named: name)
         if ids.count == 1 { return metrics.filter { $0.id == ids[0] }.map(Named.metric) }
         if let factor = factor(named: name) { return [.factor(factor)] }
@@ -201,6 +205,7 @@ extension NameCatalog {
     private func read(
         _ entry: ExcerptRequest.Renaming, option: String, example: String, also extraNames: [String] = []
     ) throws -> Assignment {
+        // All ways to split the entry, with the longest name first.
         var readings: [Assignment] = []
         switch entry {
         case .pair(let old, let new): readings = [Assignment(name: old, value: new)]

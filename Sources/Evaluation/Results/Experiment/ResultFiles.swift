@@ -14,6 +14,9 @@ import StoredWork
 ///
 /// A command uses this class in three steps. Before the work, `retire` replaces superseded reports with a page that says “No
 /// report yet”. After each test set, `write` writes its report. At the end, `writeOverview` writes the page for all test sets.
+///
+/// With one test set, the report is in the results folder itself. With several, each has a subfolder, and the results folder has
+/// the overview. A `Group` is one kind of file of a report, such as its Markdown pages or its pictures.
 package final class ResultFiles {
     private typealias Group = ReportFolder.Group
 
@@ -30,6 +33,7 @@ package final class ResultFiles {
     /// The experiment as it was when superseded reports were last removed.
     private var experimentAtLastRetire: ExperimentRecord?
 
+    /// The line that is put above the tables for a paper when they are superseded. They are marked instead of being removed.
     private static let tableMark =
         "Outdated: the experiment of this folder has changed since this table was written."
 
@@ -98,6 +102,7 @@ package final class ResultFiles {
         if hasSubfolders { try retire(resultsFolder, unless: subject(of: results), results.statusText) }
 
         for run in results.runs where !hasSubfolders || pending.contains(run.name) {
+            // Only a current run may keep its report.
             let subject = try run.status == .current ? subject(of: run) : nil
             try retire(run.destination, unless: subject, "\(run.name) (\(run.status.label))")
         }
@@ -120,6 +125,7 @@ package final class ResultFiles {
             rmdir(folder.path)
         }
         guard hasSubfolders else { return }
+        // The results folder itself keeps only the overview, the paper's tables and the plan.
         try remove(
             Set(Group.allCases).subtracting(SweepDocument.groups).subtracting([.paperTables, .plan]),
             from: resultsFolder)
@@ -131,7 +137,8 @@ package final class ResultFiles {
         try ReportFolder.update(url, replacing: groups, note: note) { _ in }
     }
 
-    /// Replaces a report with a page that says why there is none, unless the report has the given subject.
+    /// Replaces a report with a page that says why there is none, unless the report has the given subject. With nil, it is
+    /// always replaced.
     private func retire(_ url: URL, unless subject: String?, _ status: String) throws {
         let existing = ReportFolder(url)
         guard existing.hasReport, subject == nil || existing.subject != subject else { return }
@@ -165,6 +172,7 @@ package final class ResultFiles {
     /// Writes the report of a test set that the command does not work on, if it is superseded or gone.
     private func renew(_ run: ExperimentResults.Run) throws {
         let folder = ReportFolder(run.destination)
+        // A report that `--no-report` has postponed is missing only for a command that writes reports.
         let isMissing = Self.isPostponed(run) ? writesReports : folder.paths(in: .markdown).isEmpty
         guard try folder.subject != subject(of: run) || isMissing else { return }
         _ = try write(run.report(), to: run.destination, from: run.home)

@@ -47,11 +47,8 @@ package struct RunInputs {
         samples = try store.samples(run: run)
         guard plan.variants.contains(where: { $0.kind == .imported }) else { return }
         for video in try store.videos(run: run) where plan.variants[video.variantIndex].kind == .imported {
-            videos[
-                Video(
-                    variantID: plan.variants[video.variantIndex].id, sample: video.sample, number: video.seed)
-            ] =
-                video.file?.sha256
+            let variantID = plan.variants[video.variantIndex].id
+            videos[Video(variantID: variantID, sample: video.sample, number: video.seed)] = video.file?.sha256
         }
     }
 
@@ -75,35 +72,42 @@ package struct RunInputs {
     /// Otherwise they would all be reported as changes.
     package func restricted(to part: RunInputs, selectsVariants: Bool) -> RunInputs {
         var inputs = self
-        if selectsVariants {
-            inputs.plan.variants.removeAll { !part.plan.variants.map(\.id).contains($0.id) }
-            inputs.plan.hashed.frames = part.plan.hashed.frames
-            inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
-            if part.plan.variants.allSatisfy({ $0.kind == .imported }) {
-                inputs.plan.seeds = part.plan.seeds
-                inputs.plan.encoding = part.plan.encoding
-                inputs.plan.arithmetic = part.plan.arithmetic
-            } else if let smallModelArithmetic = inputs.plan.arithmeticOfSmallModels {
-                inputs.plan.arithmetic = smallModelArithmetic
-                inputs.plan.variants = inputs.plan.variants.map { variant in
-                    var variant = variant
-                    variant.arithmetic = nil
-                    return variant
-                }
-            }
-        }
-        let metrics = Set(part.plan.metrics.map(\.id))
-        if metrics.isStrictSubset(of: plan.metrics.map(\.id)) {
-            inputs.plan.metrics.removeAll { !metrics.contains($0.id) }
-            inputs.samples.removeAll { metrics.isSubset(of: plan.testSet.omits?[$0.category] ?? []) }
-            inputs.plan.hashed.frames = part.plan.hashed.frames
-            inputs.plan.hashed.ownInputsHash = part.plan.hashed.ownInputsHash
-            // The reference set may have come with the column of another command.
-            if plan.inputs.earlierColumns != nil, part.plan.reference == nil {
-                inputs.plan.hashed.reference = nil
-            }
-        }
+        if selectsVariants { inputs.keepVariants(of: part.plan) }
+        let hasFewerMetrics = Set(part.plan.metrics.map(\.id)).isStrictSubset(of: plan.metrics.map(\.id))
+        if hasFewerMetrics { inputs.keepMetrics(of: part.plan) }
         return inputs
+    }
+
+    private mutating func keepVariants(of part: RunPlan) {
+        plan.variants.removeAll { !part.variants.map(\.id).contains($0.id) }
+        ignoreFrameOptionsAndOwnInputs(against: part)
+        if part.variants.allSatisfy({ $0.kind == .imported }) {
+            // These settings concern only generated videos, and none are left.
+            plan.seeds = part.seeds
+            plan.encoding = part.encoding
+            plan.arithmetic = part.arithmetic
+        } else if let smallModelArithmetic = plan.arithmeticOfSmallModels {
+            // Beside full-size models, a small one records its own arithmetic. Without them, the plan records it for all.
+            plan.arithmetic = smallModelArithmetic
+            for index in plan.variants.indices { plan.variants[index].arithmetic = nil }
+        }
+    }
+
+    private mutating func keepMetrics(of part: RunPlan) {
+        let metrics = Set(part.metrics.map(\.id))
+        plan.metrics.removeAll { !metrics.contains($0.id) }
+        // A test set may exclude a category from some metrics. Its samples are not needed if only such metrics are left.
+        let omittedMetricsByCategory = plan.testSet.omits
+        samples.removeAll { metrics.isSubset(of: omittedMetricsByCategory?[$0.category] ?? []) }
+        ignoreFrameOptionsAndOwnInputs(against: part)
+        // In a migrated database, the reference set may belong to a metric that was carried over from another command.
+        if plan.inputs.earlierColumns != nil, part.reference == nil { plan.hashed.reference = nil }
+    }
+
+    /// Copies the frame options and the hash of single videos' own inputs from `part`, so that they show no change.
+    private mutating func ignoreFrameOptionsAndOwnInputs(against part: RunPlan) {
+        plan.hashed.frames = part.hashed.frames
+        plan.hashed.ownInputsHash = part.hashed.ownInputsHash
     }
 
     package func changes(since old: RunInputs) -> [RunChange] {
@@ -143,7 +147,8 @@ package struct RunInputs {
     /// runs.
     private func editedFiles(of user: String, since old: RunInputs, as oldUser: String) -> [RunChange]? {
         guard let before = old.sources[oldUser], let after = sources[user] else { return nil }
-        // The file of an option is named with the option.
+        // A file that is an option's value is left to `settingChanges`. Other files may be listed in several versions, after
+        // edits that were declared harmless.
         let edited = after.filter { !$0.isValueOfOption }.grouped(by: \.name).filter { versions in
             let earlier = before.filter { $0.name == versions[0].name }.map(\.sha256)
             return !earlier.isEmpty && !versions.contains { earlier.contains($0.sha256) }
@@ -160,7 +165,11 @@ extension RunInputs {
         var new: Variant
     }
 
-    private func variantChanges(since old: RunInputs) -> [RunChange] {
+    /// Pairs the variants of the two runs, and returns those that are left over on either side.
+    ///
+    /// Three rules are tried in turn: the same id, the same generator with the same settings, and the same model if only one
+    /// variant is left on each side.
+    private func matchVariants(with old: RunInputs) -> (pairs: [Pair], removed: [Variant], added: [Variant]) {
         var removed = old.plan.variants
         var added = plan.variants
         var pairs: [Pair] = []
@@ -175,17 +184,23 @@ extension RunInputs {
         }
         pair { $0.id == $1.id }
         pair { $0.kind == .generated && $0.generator == $1.generator }
-        // A level that replaces another is a new variant, not a renamed one.
+        // A level is one value of a varied setting. If `--vary steps=10,25` becomes `steps=10,50`, the last is a new variant.
         let haveLevels = (added + removed).flatMap { $0.settings ?? [] }.contains { $0.level != nil }
         if added.count == 1, removed.count == 1, !haveLevels, added[0].paperRow == removed[0].paperRow {
             pair { $0.kind == .generated && $0.generator?.id == $1.generator?.id }
         }
+        return (pairs, removed, added)
+    }
+
+    private func variantChanges(since old: RunInputs) -> [RunChange] {
+        let (pairs, removed, added) = matchVariants(with: old)
 
         // A change that several variants share is listed once. It names them unless it concerns all compared variants.
         let generated = pairs.filter { $0.new.kind == .generated }
         let changesOfEachPair = generated.map { generatorChanges(in: $0, since: old) }
         var changes = changesOfEachPair.flatMap(\.self).uniqued().map { change in
-            let names = zip(generated, changesOfEachPair).filter { $1.contains(change) }.map(\.0.new.id)
+            let affected = generated.indices.filter { changesOfEachPair[$0].contains(change) }
+            let names = affected.map { generated[$0].new.id }
             guard names.count < generated.count(where: \.new.competes) else { return change }
             return RunChange(change.kind, "\(change.text) in \(RunWarnings.listed(names))")
         }
@@ -378,20 +393,30 @@ extension RunInputs {
             .settings, "until-decided", old.hashed.stopping?.metrics.joined(separator: ","),
             plan.hashed.stopping?.metrics.joined(separator: ","))
 
-        let selections = [old, plan].map {
-            Set($0.hashed.frames?.variants ?? []).subtracting([FrameSelection()])
+        if Self.frameOptions(of: old) != Self.frameOptions(of: plan) {
+            changes.append(RunChange(.settings, "other frame options"))
         }
-        if selections[0] != selections[1] { changes.append(RunChange(.settings, "other frame options")) }
 
-        let commonFormats = [old, plan].map { plan in
-            plan.hashed.frames?.common.map { Set($0.values.map(\.reduction.result)) }
+        let oldFormats = Self.commonFormats(of: old)
+        let newFormats = Self.commonFormats(of: plan)
+        func protocolName(_ formats: Set<FrameReduction.Format>?) -> String {
+            formats == nil ? Variant.nativeProtocol : FrameReduction.protocolName
         }
-        let protocols = commonFormats.map { $0 == nil ? Variant.nativeProtocol : FrameReduction.protocolName }
-        changes += Self.change(.settings, "protocol", protocols[0], protocols[1])
-        if let before = commonFormats[0], let after = commonFormats[1], !before.isSubset(of: after) {
+        changes += Self.change(.settings, "protocol", protocolName(oldFormats), protocolName(newFormats))
+        if let oldFormats, let newFormats, !oldFormats.isSubset(of: newFormats) {
             changes.append(RunChange(.settings, "another common format"))
         }
         return changes
+    }
+
+    /// The distinct frame options of the variants, except the default.
+    private static func frameOptions(of plan: RunPlan) -> Set<FrameSelection> {
+        Set(plan.hashed.frames?.variants ?? []).subtracting([FrameSelection()])
+    }
+
+    /// The formats to which `--protocol common` reduces the videos; nil without that option.
+    private static func commonFormats(of plan: RunPlan) -> Set<FrameReduction.Format>? {
+        plan.hashed.frames?.common.map { Set($0.values.map(\.reduction.result)) }
     }
 }
 

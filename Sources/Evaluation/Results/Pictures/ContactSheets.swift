@@ -103,6 +103,7 @@ struct ContactSheets {
         return names.flatMap { name in finished.filter { $0.sample == name } }
     }
 
+    /// Makes a sheet with one row for each video. `name` begins the file name, and `naming` returns the label of a row.
     private func sheet(
         _ name: String, title: String, videos: [RunVideo], naming: (RunVideo) -> String
     ) throws -> ReportContent.Picture {
@@ -202,12 +203,14 @@ extension ContactSheets {
         }
         let steps = videos.map { level(of: VariantSetting.noiseStep, $0) }.uniqued()
         let stops = videos.compactMap { level(of: VariantSetting.stopFrequency, $0) }.uniqued()
+        // The variant's position is not printed. It only tells the videos apart in the file name's hash.
         let path = try draw("grid\(number)", videos, { "\($0.variantIndex)" }) {
             var rows: [ContactSheet.Row] = []
             if let input = try? input(first)?.image() {
                 rows.append(.init(label: "\(sample): input image", images: [input]))
             }
             rows += steps.map { step -> ContactSheet.Row in
+                // The variant without FrameInit has neither setting, so its row has a single cell.
                 let columns = step == nil ? [nil] : stops.map(Optional.some)
                 let images = columns.flatMap { stop in
                     let video = videos.first {
@@ -219,6 +222,7 @@ extension ContactSheets {
                 return ContactSheet.Row(
                     label: named(step.map { "τ = \($0)" } ?? "no FrameInit", first), images: images)
             }
+            // Each cell has two frames, and only the first gets a title.
             return ContactSheet(
                 rows: rows, columnTitles: stops.flatMap { ["D₀ = \($0)", ""] })
         }

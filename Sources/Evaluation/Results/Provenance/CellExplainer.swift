@@ -91,6 +91,9 @@ public struct CellExplainer {
         }
     }
 
+    /// Explains a measured number. It is one of three things: the score of a single video, the value of a set, or a mean.
+    ///
+    /// - Parameter isLimitedToCommonSamples: whether the mean skips the samples that another ranked model lacks.
     private func explanation(
         _ variantID: String, _ metric: String, address: String, category: String? = nil,
         isLimitedToCommonSamples: Bool = false, isSingleVideo: Bool = false, _ videos: [CellExplanation.Video]
@@ -128,14 +131,7 @@ public struct CellExplainer {
                 + (interval ?? "")
         }
         let source = info.carriedFrom.map { ", computed by \($0)" } ?? ""
-        var agreement: CellExplanation.Agreement?
-        if let value, let recomputed = recomputed?.value {
-            if value == recomputed {
-                agreement = .identical
-            } else {
-                agreement = printed(value) == printed(recomputed) ? .printed : .differs
-            }
-        }
+        let agreement = Self.agreement(of: value, with: recomputed?.value, whenPrintedBy: printed)
         return CellExplanation(
             address: address, value: value, printed: printed(value), rule: rule + source,
             recomputed: recomputed?.value,
@@ -143,6 +139,15 @@ public struct CellExplainer {
             generator: try generator(variantID, of: videos), testSet: testSet,
             code: code(variantID, metric),
             videos: videos)
+    }
+
+    /// Says how closely the reported value matches the recomputed one. Returns nil if either is missing.
+    private static func agreement(
+        of value: Double?, with recomputed: Double?, whenPrintedBy printed: (Double?) -> String
+    ) -> CellExplanation.Agreement? {
+        guard let value, let recomputed else { return nil }
+        if value == recomputed { return .identical }
+        return printed(value) == printed(recomputed) ? .printed : .differs
     }
 
     /// Recomputes a distribution metric on the videos that all ranked models have. Returns nil unless the report shows it for
@@ -167,12 +172,12 @@ public struct CellExplainer {
     private func recompute(
         _ variantID: String, _ metric: String, isSet: Bool, _ values: [Double]
     ) throws -> (value: Double?, text: String)? {
-        guard isSet, let row = run.plan.variants.firstIndex(where: { $0.id == variantID }) else {
+        guard isSet, let variantIndex = run.plan.variants.firstIndex(where: { $0.id == variantID }) else {
             return Summary(values).map { ($0.mean, "from the values of the videos") }
         }
         do {
             let (value, source) = try SetRecomputation(run, metrics: sets).value(
-                of: metric, variantIndex: row)
+                of: metric, variantIndex: variantIndex)
             return (value, source)
         } catch let obstacle as SetRecomputation.Obstacle {
             return (nil, "not possible: " + obstacle.text)
@@ -222,21 +227,21 @@ extension CellExplainer {
             referenceHash: reference.flatMap { $0.hash.isEmpty ? nil : $0.hash })
     }
 
-    private func generator(_ label: String, of videos: [CellExplanation.Video]) throws
+    private func generator(_ variantID: String, of videos: [CellExplanation.Video]) throws
         -> CellExplanation.Generator
     {
-        guard let variant = run.plan.variants.first(where: { $0.id == label }),
+        guard let variant = run.plan.variants.first(where: { $0.id == variantID }),
             let generator = variant.generator
         else {
             preconditionFailure("an address names rows of its plan")
         }
         return CellExplanation.Generator(
-            variantID: label, kind: variant.kind.rawValue, id: generator.id, version: generator.version,
+            variantID: variantID, kind: variant.kind.rawValue, id: generator.id, version: generator.version,
             hash: try variant.generatorHash(arithmetic: run.plan.arithmetic),
             settings: generator.settings,
             weights: generator.weights.map { Self.weights(generator.id, $0) },
             code: variant.kind == .generated ? try generatingVersions(of: videos) : nil,
-            files: try files(of: label))
+            files: try files(of: variantID))
     }
 
     /// Returns the source files of a custom model. A file is listed with each version that was declared harmless.
@@ -272,15 +277,17 @@ extension CellExplainer {
             settings: report.content.testSet.protocolSettings.map { "\($0.name) \($0.value)" })
     }
 
+    /// Returns the run, the machine and the program versions behind a number. An engine is a version of the program with its
+    /// kernels. That of the set's value counts if there is one, then those of the videos' scores, then those of the whole run.
     private func code(_ variantID: String, _ metric: String) -> CellExplanation.Code {
         let record = run.record
         let index = run.plan.variants.firstIndex { $0.id == variantID }
-        let sets = run.sets.map(\.score).filter { $0.variantIndex == index && $0.metric == metric }.map(
+        let setEngines = run.sets.map(\.score).filter { $0.variantIndex == index && $0.metric == metric }.map(
             \.engine)
-        let videos = run.runVideos.filter { $0.variantIndex == index }.flatMap { video in
+        let videoEngines = run.runVideos.filter { $0.variantIndex == index }.flatMap { video in
             (run.scores[video.id] ?? []).filter { $0.metric == metric }.map(\.engine)
         }
-        let engines = (sets.isEmpty ? videos : sets).compactMap(\.self)
+        let engines = (setEngines.isEmpty ? videoEngines : setEngines).compactMap(\.self)
         return CellExplanation.Code(
             run: record.id, planHash: record.planHash,
             version: (engines.isEmpty ? run.engines : engines).codes(orElse: record.codeVersion),

@@ -109,6 +109,7 @@ package struct Reproduction: Sendable {
     ///
     /// Throws: `RunnerError.option` for a run whose command was not noted.
     package func command(out folder: String, home: String) throws -> RecordedCommand {
+        // If the project's folder has moved, `following` updates the paths in it.
         guard var command = plan.invocation.request?.mapValues({ project?.following($0) ?? $0 }) else {
             throw RunnerError.option(
                 "run", expected: "an experiment started from the command line", found: plan.command,
@@ -129,6 +130,27 @@ package struct Reproduction: Sendable {
         if plan.testSet.isSuperseded {
             command.set("--suite-version", to: "\(plan.testSet.id)@\(plan.testSet.version)")
         }
+        keepPrecisions(in: &command)
+        // A table is imported whole.
+        if name == "import-scores" { return command }
+        selectMetrics(in: &command)
+        // Without `--recompute`, the command would reuse the features of the original run, and so check nothing.
+        if name == "score" {
+            command.remove("--recompute")
+            command.options.append(.init("--recompute"))
+            return command
+        }
+        selectVariant(in: &command)
+        if let models = command.value(of: "--model"), case let found = modelsAfterMove(models, to: home),
+            found != models
+        {
+            command.set("--model", to: found)
+        }
+        return command
+    }
+
+    /// States the run's precisions where today's defaults may differ from them.
+    private func keepPrecisions(in command: inout RecordedCommand) {
         // The default precision of full-size models may have changed since.
         let hasBundledModel = plan.variants.contains {
             $0.kind == .generated && $0.generator?.id != GeneratorIdentity.customID
@@ -143,34 +165,30 @@ package struct Reproduction: Sendable {
         if let precision = plan.metricPrecision(unlike: defaults) {
             command.set("--metric-precision", to: precision.rawValue)
         }
-        // A table is imported whole.
-        if name == "import-scores" { return command }
-        // A run that stopped early needs the metrics of its stopping rule and all its models, or it would stop at another sample.
-        if let metrics {
-            // Naming a default metric that no sample can have would be an error.
-            let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
-            let computed = metrics.filter { !leftOut.contains($0) }
-            let ids = (computed + (plan.hashed.stopping?.metrics ?? [])).uniqued()
-            let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
-            command.set("--metrics", to: names.joined(separator: ","))
-        }
-        // Without `--recompute`, the command would reuse the features of the original run, and so check nothing.
-        if name == "score" {
-            command.remove("--recompute")
-            command.options.append(.init("--recompute"))
-            return command
-        }
-        // `--row` cannot select a point of a stored grid of settings, because a sweep gives those points other names.
+    }
+
+    /// Limits the command to `metrics`. A run that stopped early also needs the metrics of its stopping rule, or it would stop at
+    /// another sample.
+    private func selectMetrics(in command: inout RecordedCommand) {
+        guard let metrics else { return }
+        // Naming a default metric that no sample can have would be an error.
+        let leftOut = plan.findings.defaultMetrics?.leftOut ?? []
+        let computed = metrics.filter { !leftOut.contains($0) }
+        let ids = (computed + (plan.hashed.stopping?.metrics ?? [])).uniqued()
+        // A custom metric is named by its script.
+        let names = ids.map { id in plan.metrics.first { $0.id == id }?.program ?? id }
+        command.set("--metrics", to: names.joined(separator: ","))
+    }
+
+    /// Limits the command to the variant `row`, where that is possible.
+    ///
+    /// A run that stopped early needs all its models, or it would stop at another sample. And `--row` cannot select a point of a
+    /// stored grid of settings, because a sweep gives those points other names.
+    private func selectVariant(in command: inout RecordedCommand) {
         let canSelectRow = plan.hashed.stopping == nil && !plan.variants.contains(where: \.isGridPoint)
         if let row, canSelectRow, plan.variants.count(where: { $0.kind != .reference }) > 1 {
             command.set("--row", to: row)
         }
-        if let models = command.value(of: "--model"), case let found = modelsAfterMove(models, to: home),
-            found != models
-        {
-            command.set("--model", to: found)
-        }
-        return command
     }
 
     /// Returns the path of a file with the recorded plan, or nil if the user's file still has that plan.

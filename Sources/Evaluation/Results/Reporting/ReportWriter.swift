@@ -47,7 +47,7 @@ package struct ReportWriter {
         self.bundles = bundles
     }
 
-    /// Writes the report into a folder, and returns its pages.
+    /// Writes the report into a folder, and returns its pages. `joined` has one run, or several that the report compares.
     ///
     /// - Throws: `ReportError`, `RunnerError.unwritable`, `MediaError.unwritable`.
     @discardableResult
@@ -104,6 +104,8 @@ package struct ReportWriter {
         }
     }
 
+    /// The kinds of files that the new report replaces. In a test set's own folder these are all but the two kinds of table that
+    /// others write; in an export, only those of the chosen formats.
     private var replacedGroups: Set<ReportFolder.Group> {
         if subject != nil {
             return Set(ReportFolder.Group.allCases).subtracting([.paperTables, .videoTable])
@@ -114,6 +116,8 @@ package struct ReportWriter {
             ? groups.union(ReportFolder.Group.pictures).union([.charts]) : groups
     }
 
+    /// Draws the contact sheets if this process has evaluated the run, or if `--no-report` has postponed them. Otherwise it
+    /// returns those of the earlier report in `home`.
     private func contactSheets(_ files: GalleryFiles, home: URL, _ inputs: Inputs?) throws -> [ReportContent
         .Picture]
     {

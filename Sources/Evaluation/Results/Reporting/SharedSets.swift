@@ -75,6 +75,7 @@ package struct SharedSets {
     private struct Result: Codable {
         /// The value on the reduced set. It is nil if the model keeps its stored value.
         var value: SetValue?
+        /// A hash of the videos' keys and the reference videos. Values with the same hash can be compared in pairs.
         var pairing: String?
         var scores: SampleScores?
 
@@ -170,6 +171,7 @@ package struct SharedSets {
         let ownGroups = groups.filter { samples.contains($0.key) }
         let names = kept.map { "\($0.sample) \($0.seed)" }
         let keys = setVideos.map { "\($0.key.sample) \($0.key.seed)" }
+        // The cache key names everything that the result depends on, apart from the column itself.
         var key = names + ["\(isReduced)", try CanonicalJSON.text(ownGroups)]
         if keys != names { key += keys }
         let text = try column.cached(key.joined(separator: "\n")) {
@@ -179,14 +181,7 @@ package struct SharedSets {
                 all.videos, column.videos.indices.filter { isKept(column.videos[$0]) },
                 samples: column.videos.map(\.sample))
 
-            var reference = all.reference
-            var contents = all.referenceVideos.map(\.content)
-            if case .videos(let real) = reference {
-                let owners = all.referenceVideos.map(\.sample)
-                let positions = owners.indices.filter { owners[$0].map(samples.contains) ?? true }
-                reference = .videos(SelectedVideos(real, positions, samples: owners))
-                contents = positions.map { contents[$0] }
-            }
+            let (reference, contents) = Self.reference(in: all, keeping: samples)
 
             var result = Result()
             if isReduced {
@@ -199,6 +194,20 @@ package struct SharedSets {
             return try CanonicalJSON.text(result)
         }
         return try CanonicalJSON.value(Result.self, text)
+    }
+
+    /// Returns the reference set without the videos of other samples, and the hashes of the videos that stay. A reference video
+    /// that belongs to no sample always stays.
+    private static func reference(in all: Features, keeping samples: Set<String>)
+        -> (reference: ReferenceSet?, contents: [String])
+    {
+        let contents = all.referenceVideos.map(\.content)
+        guard case .videos(let real) = all.reference else { return (all.reference, contents) }
+        let samplesOfVideos = all.referenceVideos.map(\.sample)
+        let positions = samplesOfVideos.indices.filter { samplesOfVideos[$0].map(samples.contains) ?? true }
+        return (
+            .videos(SelectedVideos(real, positions, samples: samplesOfVideos)), positions.map { contents[$0] }
+        )
     }
 }
 

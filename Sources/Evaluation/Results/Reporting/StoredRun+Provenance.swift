@@ -42,6 +42,8 @@ extension StoredRun {
 
     /// Adds the reference videos that no distribution metric could use to the plan's counts of reference videos.
     private func referenceFiles(_ plannedCounts: FileCounts) -> ReportContent.Files {
+        // A video is unread only if every distribution metric has skipped it. It is unsuitable if it can be decoded but not
+        // used, as when it is too short.
         let unreadOfEachSet: [[String]] = sets.compactMap(\.details.unreadReferences)
         let unread = unreadOfEachSet.reduce(into: Set<String>(unreadOfEachSet.first ?? [])) {
             $0.formIntersection($1)
@@ -62,16 +64,14 @@ extension StoredRun {
             plan.testSet.referenceClips.map {
                 [ReportContent.Setting(ReportContent.Setting.referenceClips, $0)]
             } ?? []
+        let formatOfVideos = isGenerating ? storedForm + [.init("video files", plan.encoding)] : []
         var testSet = ReportContent.TestSet(
             id: plan.testSet.id, version: plan.testSet.version,
             title: plan.testSet.dataName ?? plan.testSet.title,
             categories: samples.map(\.category).grouped(by: \.self).map {
                 ReportContent.Category(name: $0[0], samples: $0.count)
             },
-            protocolSettings: isGenerating
-                ? storedForm + [
-                    .init("video files", plan.encoding), .init("arithmetic", plan.arithmeticText),
-                ] + clips : [.init("arithmetic", plan.arithmeticText)] + clips,
+            protocolSettings: formatOfVideos + [.init("arithmetic", plan.arithmeticText)] + clips,
             reading: plan.testSet.reading, ablationNote: plan.testSet.ablationNote,
             samplesHash: samplesHash)
         testSet.name = plan.testSetName
@@ -111,6 +111,7 @@ extension StoredRun {
         ]
     }
 
+    /// The distinct lengths and sizes of the videos, such as `16 frames of 256×256`. It is empty if the run generates none.
     var videoForms: [String] {
         guard isGenerating else { return [] }
         let files = runVideos.filter { plan.variants[$0.variantIndex].kind != .reference }.compactMap(\.file)
@@ -180,14 +181,11 @@ extension ReportContent.Files {
             used: counts.used,
             leftOut: counts.leftOut.map {
                 .init(reason: $0.reason.rawValue, count: $0.count, places: $0.paths)
-            }
-                + (counts.deselected > 0
-                    ? [
-                        .init(
-                            reason: "\(counts.noun) not chosen by --limit or --categories",
-                            count: counts.deselected, places: [])
-                    ] : []),
-            notes: counts.notes)
+            }, notes: counts.notes)
+        if counts.deselected > 0 {
+            let reason = "\(counts.noun) not chosen by --limit or --categories"
+            leftOut.append(.init(reason: reason, count: counts.deselected, places: []))
+        }
     }
 }
 

@@ -29,6 +29,7 @@ extension StoredRun {
         let variant = plan.variants[video.variantIndex]
         let ownSample = ownNames[video.sample]
         var inputs = inputs(of: video).values
+        // A metric that was carried over from another command has read the inputs of that command.
         if let earlierInputs = plan.inputs.earlierColumns?[metric.id]?.inputs[ownSample ?? video.sample] {
             for input in metric.readInputs where earlierInputs.has(input) {
                 inputs.take(input, from: earlierInputs)
@@ -44,6 +45,20 @@ extension StoredRun {
         }
         conditions.values[.resampling] = selection.reduction?.resamplingText
         conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
+        Self.addFrameOptions(selection, to: &conditions)
+        conditions.values[.images] = read.image
+        conditions.values[.prompts] = read.prompt
+        conditions.values[.labels] = read.labelText
+        // Only the first 16 characters identify the clip. The rest of its id says how it was fitted to the video.
+        conditions.values[.reference] = read.clip.map { String($0.prefix(16)) }
+        conditions.run = referenceOfScores
+        conditions.ownSample = ownSample
+        return conditions
+    }
+
+    /// Records the options that choose frames and pixels, both as values to compare and as the user would type them. The cut of
+    /// `conditions` must be set already.
+    private static func addFrameOptions(_ selection: FrameSelection, to conditions: inout ScoreConditions) {
         // A cut already records how the reference was stepped through. Drop the options that say the same, so that it does not
         // matter whether the user gave them.
         var timing = selection
@@ -53,18 +68,11 @@ extension StoredRun {
         }
         conditions.values[.frames] = timing.timeText ?? "the default"
         conditions.values[.crop] = selection.cropText ?? "the whole frame"
-        var options = selection
-        options.reduction = nil
-        conditions.frameOptions = [options.timeText, options.cropText].compactMap(\.self)
+
+        var unreduced = selection
+        unreduced.reduction = nil
+        conditions.frameOptions = [unreduced.timeText, unreduced.cropText].compactMap(\.self)
         if selection.reduction != nil { conditions.frameOptions.append(FrameReduction.option) }
-        conditions.values[.images] = read.image
-        conditions.values[.prompts] = read.prompt
-        conditions.values[.labels] = read.labelText
-        // The rest of a clip's id says how it was fitted to the video.
-        conditions.values[.reference] = read.clip.map { String($0.prefix(16)) }
-        conditions.run = referenceOfScores
-        conditions.ownSample = ownSample
-        return conditions
     }
 
     /// Returns how the reference videos were cut for a metric, or nil if it reads none or that is unknown.
@@ -222,25 +230,28 @@ extension StoredRun {
     /// The order in which each variant received its samples, for each metric of a run that stops early once its comparisons are
     /// decided. A metric that was carried over from such a run keeps the order of that run.
     var sequences: [ReportContent.Column: SampleSequence] {
-        let names = Dictionary(ownNames.map { ($1, $0) }) { first, _ in first }
+        // A rule lists the samples by their names in this run, which a report of several runs may have changed.
+        let names = Dictionary(ownNames.map { reportName, ownName in (ownName, reportName) }) { first, _ in
+            first
+        }
         func renamed(_ rule: StoppingRule) -> StoppingRule {
             var rule = rule
             rule.order = rule.order.map { names[$0] ?? $0 }
             return rule
         }
-        let sequences = plan.hashed.stopping.map(renamed).map { rule in
+        let ownSequences = plan.hashed.stopping.map(renamed).map { rule in
             plannedIDs.indices.map { SampleSequence(rule, position: $0, among: plannedIDs) }
         }
         var found: [ReportContent.Column: SampleSequence] = [:]
         for metric in plan.metrics {
-            let row = plan.inputs.earlierColumns?[metric.id]
-            let earlier = row?.stopping.map { stopping in
+            let earlierColumn = plan.inputs.earlierColumns?[metric.id]
+            let carriedOverSequences = earlierColumn?.stopping.map { stopping in
                 let rule = renamed(stopping.rule)
-                return (row?.origins ?? []).map { origin in
+                return (earlierColumn?.origins ?? []).map { origin in
                     origin.map { SampleSequence(rule, position: $0.variantIndex, among: stopping.variantIDs) }
                 }
             }
-            for (variant, sequence) in zip(plan.variants, sequences ?? earlier ?? []) {
+            for (variant, sequence) in zip(plan.variants, ownSequences ?? carriedOverSequences ?? []) {
                 found[.init(variantID: variant.id, metric: metric.id)] = sequence
             }
         }

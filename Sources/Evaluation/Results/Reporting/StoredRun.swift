@@ -45,11 +45,12 @@ package struct StoredRun {
     private(set) var videosWithAssumedRate: Set<Int64> = []
     /// The rates that the files state, where an option or a manifest has replaced them.
     private(set) var replacedRates: [Int64: Double] = [:]
-    /// The findings in videos and input images, by their content hash. Files without any finding have no entry.
+    /// What inspection has found in videos and input images, such as black bars or blank frames, by their content hash.
+    /// Files without any finding have no entry.
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of each file that was inspected, whether or not anything was found.
     let inspectedFiles: Set<String>
-    /// The rate factor of videos whose findings have none, by the position of the variant.
+    /// The rate factor (CRF, the strength of compression) of videos whose findings have none, by the position of the variant.
     private(set) var rateFactors: [Int: Double] = [:]
 
     /// The reference clips. It is nil unless a metric of the run has read clips of the samples' own videos.
@@ -57,7 +58,8 @@ package struct StoredRun {
     /// How the reference videos were cut, by the position of the variant. Variants with uncut references have no entry.
     private(set) var cutsOfVariants: [Int: ClipCut] = [:]
 
-    /// The only part that is read with every score. Per-frame values are read when they are needed.
+    /// A score may have parts, which are named lists of further values. This is the only one that is loaded with the scores.
+    /// The others, such as per-frame values, are read when they are needed.
     static let loadedPart = CameraMotionMetric.displacementsPart
 
     /// Reads a run, with the status that it has in the database's last experiment.
@@ -94,7 +96,15 @@ package struct StoredRun {
         pictureFindings = try StoredFindings(store: store).pictures()
         inspectedFiles = try store.inspectedFiles()
         referenceOfScores = reference
-        // Previews and studies play a video at the rate that it was scored with.
+        applyScoredFrameRates()
+        videosWithAssumedRate = Set(runVideos.filter(hasAssumedRate).map(\.id))
+        rateFactors = readRateFactors()
+        try findReferenceClips()
+        showInputsOfEarlierColumns()
+    }
+
+    /// Gives each video the frame rate that it was scored with, so that previews and studies play it at that rate.
+    private mutating func applyScoredFrameRates() {
         for index in runVideos.indices {
             if let rate = plan.frameSelection(of: runVideos[index]).rate {
                 replacedRates[runVideos[index].id] = runVideos[index].file?.framesPerSecond
@@ -104,12 +114,10 @@ package struct StoredRun {
                 runVideos[index].file?.framesPerSecond = plan.testSet.settings.framesPerSecond
             }
         }
-        videosWithAssumedRate = Set(runVideos.filter(hasAssumedRate).map(\.id))
-        rateFactors = readRateFactors()
-        try findReferenceClips()
-        showInputsOfEarlierColumns()
     }
 
+    /// Copies into `samples` the prompts, images and labels with which carried-over scores were computed. An earlier column is a
+    /// metric with such scores; only migrated databases have any.
     private mutating func showInputsOfEarlierColumns() {
         for column in plan.metrics.compactMap({ plan.inputs.earlierColumns?[$0.id] }) {
             for index in samples.indices {
@@ -151,16 +159,10 @@ package struct StoredRun {
             runVideos[index].sample = newNamesByID[runVideos[index].sample] ?? runVideos[index].sample
         }
         // Samples that only other runs have get absent videos, like the samples that one of several folders lacks.
-        runVideos += all.filter { ownSamplesByNewName[$0.id] == nil }.flatMap { sample in
-            plan.variants.enumerated().flatMap { index, variant in
-                (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
-                    RunVideo(
-                        absent: sample.id, variantIndex: index, seed: seed.stored,
-                        cause: .noVideo(variantID: variant.id, number: seed.stored))
-                }
-            }
-        }
+        let absent = all.filter { ownSamplesByNewName[$0.id] == nil }.flatMap(absentVideos)
+        runVideos += absent
         samples = all
+        // The run keeps its own inputs of a sample, but takes the category from the report.
         let known = all.map { shared in
             var sample = ownSamplesByNewName[shared.id].flatMap { samplesByID[$0.id] } ?? shared
             sample.sample.category = shared.category
@@ -169,12 +171,23 @@ package struct StoredRun {
         samplesByID = Dictionary(known) { first, _ in first }
     }
 
+    /// Returns an absent video of a sample for each variant and seed. A variant without seeds has one video, numbered 0.
+    private func absentVideos(of sample: SampleRecord) -> [RunVideo] {
+        plan.variants.enumerated().flatMap { index, variant in
+            (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
+                RunVideo(
+                    absent: sample.id, variantIndex: index, seed: seed.stored,
+                    cause: .noVideo(variantID: variant.id, number: seed.stored))
+            }
+        }
+    }
+
     /// Drops the videos of all other variants, so that a comparison of two does not take longer among many.
     ///
     /// - Parameter names: what users call the variants. If one is unknown, nothing is dropped.
     package mutating func keepVideos(of names: [String]) {
-        let rows = FactorGuess(self.rows).variants.inOrderOfTables
-        let ids = names.compactMap { rows.called($0)?.id }
+        let shownVariants = FactorGuess(rows).variants.inOrderOfTables
+        let ids = names.compactMap { shownVariants.called($0)?.id }
         guard ids.count == names.count else { return }
         runVideos.removeAll { !ids.contains(plan.variants[$0.variantIndex].id) }
         let videos = Set(runVideos.map(\.id))
