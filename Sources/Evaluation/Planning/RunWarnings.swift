@@ -35,6 +35,7 @@ package struct RunWarnings {
     private var cutWarnings: [String] {
         let readers = plan.metrics.filter(\.readsReferences)
         let areUnread = !readers.isEmpty && readers.allSatisfy(lacksWeights)
+        // A variant of the kind `reference` has the clips as its own videos, so they matter even then.
         let areScored = plan.variants.contains { $0.kind == .reference }
         return areUnread && !areScored ? [] : resolved.cutWarnings
     }
@@ -72,12 +73,13 @@ package struct RunWarnings {
 
     private var missingWeights: [Note] {
         let absent = metrics.filter(lacksWeights)
-        let misfits = absent.compactMap { metric -> Problem? in
+        let unusableFiles = absent.compactMap { metric -> Problem? in
             guard let gap = metric.unavailable, gap.needsAnotherFile else { return nil }
             let cause = "\(gap.reason) \(gap.remedy)"
             return Problem(metric: metric.id, text: "will not be computed: \(cause)", topic: .text(cause))
         }
-        return Self.sentences(misfits) + [Note(missingWeightsOf: absent)?.at(.warning)].compactMap(\.self)
+        return Self.sentences(unusableFiles)
+            + [Note(missingWeightsOf: absent)?.at(.warning)].compactMap(\.self)
     }
 
     private func missingInputs(of metric: MetricInfo) -> [Problem] {
@@ -92,8 +94,8 @@ package struct RunWarnings {
                 withSameReason.count == samples.count
                 ? ""
                 : " for \(withSameReason.count) of \(samples.count) samples (\(Self.listed(withSameReason.map(\.id))))"
-            let isScore = resolved.testSet.finished != nil
-            let why = isScore ? reason.description : reason.descriptionForTestSet
+            let scoresFinishedVideos = resolved.testSet.finished != nil
+            let why = scoresFinishedVideos ? reason.description : reason.descriptionForTestSet
             return Problem(metric: metric.id, text: "will be skipped\(which): \(why)", topic: .skip(reason))
         }
     }
@@ -121,6 +123,7 @@ package struct RunWarnings {
                 return "the frames are \(size.width)×\(size.height), and both sides need at least "
                     + "\(demands.side) pixels"
             }
+            // A distribution metric needs some number of feature vectors. One that takes images gets a vector from each frame.
             let videos = samples * max(1, variant.seeds.count)
             let vectorsPerVideo = metric.descriptor.takesImages ? size.frames : 1
             guard videos * vectorsPerVideo < demands.vectors else { return nil }
@@ -137,6 +140,8 @@ package struct RunWarnings {
         return plan.variants.filter(\.competes)
     }
 
+    /// The warning that there are too few samples for any comparison to be significant. Related samples, such as the clips of
+    /// one video, form a group and count once.
     private var fewSamples: [String] {
         guard compared.count > 1, computed.contains(where: { $0.describesSets != true }) else { return [] }
         // Early stopping ignores the groups.
@@ -239,6 +244,8 @@ package struct ComparisonFamily: Sendable {
         guard design.families.isEmpty else {
             return design.families.map { family($0.map(\.factor).uniqued(), $0.count) }
         }
-        return models > 1 ? [family([], design.testsAllPairs ? models * (models - 1) / 2 : models - 1)] : []
+        guard models > 1 else { return [] }
+        let comparisons = design.testsAllPairs ? models * (models - 1) / 2 : models - 1
+        return [family([], comparisons)]
     }
 }

@@ -17,7 +17,11 @@ package struct CommonVideo: Sendable, Hashable, Codable {
 
 /// Plans `--protocol common`: looks at all videos of each sample, and reduces them to their `CommonFormat`.
 ///
-/// A video that cannot be read, has a single frame or shows several panels takes no part. It is scored as it is.
+/// A video's format comes from one of three places: the user's finished file, the format that its model declares, or else the
+/// video that an earlier run has generated. Without any of these, its model is awaited, and has to generate before planning.
+///
+/// Bars are the blank borders around a padded picture, and panels are several videos side by side in one file. A video that
+/// cannot be read, has a single frame or shows several panels takes no part. It is scored as it is.
 struct CommonProtocol {
     /// The change to each video, by `PlannedFrames.Address.key`.
     private(set) var videos: [String: CommonVideo] = [:]
@@ -88,6 +92,7 @@ struct CommonProtocol {
             found: "none for \(RunWarnings.listed(names))", advice: "Add \(option).")
     }
 
+    /// A variant that is not generated has no seeds; its video has the number 0.
     private func seeds(ofVariant index: Int) -> [Int] {
         variants[index].variant.kind == .generated ? configuration.seeds.map(\.stored) : [0]
     }
@@ -137,6 +142,7 @@ extension CommonProtocol {
         if !isComplete { awaitedModels.append(planned.variant.withShownTitle.title) }
     }
 
+    /// Measures an existing video and makes it a member, if it can take part.
     private mutating func add(_ path: String, at address: PlannedFrames.Address, fileRate: Double?) throws {
         let selection = planner.frames.selection(of: address)
         let crop = selection.crop
@@ -201,6 +207,7 @@ extension CommonProtocol {
                     of: .init(width: image.width, height: image.height), in: size, fit: fit)
             }
             let area = picture ?? whole
+            // The closure supplies the first frame, for which the fitted input image stands in.
             let video = CommonFormat.Video(
                 format: .init(width: area.width, height: area.height, frames: format.frames),
                 rate: selection.rate ?? format.framesPerSecond

@@ -61,32 +61,47 @@ struct FramePlanner: Sendable {
             Self.videos(of: $1, at: $0, samples: ids, variants.settings)
         }
         try check(configuration, plannedVariants.map(\.variant), testSet)
-        // Rates in the plan change its hash. Those of the test set's own videos are therefore recorded only if some variant has
-        // no stated stride, so that the rates decide which real frames it is compared with.
+        let readsOwnRates = needsRatesOfTestSetVideos(sources, plannedVariants)
+        try takeRates(
+            ofVideos: sources.finished.all.map(\.found),
+            references: readsOwnRates ? sources.samples : sources.references.videos)
+        if configuration.usesCommonProtocol {
+            try planCommonProtocol(plannedVariants, samples, sources, configuration, host: host)
+        }
+        if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
+    }
+
+    /// Whether the frame rates of the test set's own videos have to be recorded.
+    ///
+    /// Rates in the plan change its hash. They are therefore recorded only if they decide which real frames some variant is
+    /// compared with, which is the case if it is aligned by time or has no stated stride.
+    private func needsRatesOfTestSetVideos(_ sources: RunSources, _ plannedVariants: [PlannedVariant]) -> Bool
+    {
         let needsRates = zip(plannedVariants, frames.variants).contains { planned, selection in
             let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
             return selection.alignment == .time || (planned.variant.competes && !hasStride)
         }
         let usesTestSetVideos = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty
-        let readsOwnRates = usesTestSetVideos && needsRates
-        try takeRates(
-            ofVideos: sources.finished.all.map(\.found),
-            references: readsOwnRates ? sources.samples : sources.references.videos)
-        if configuration.usesCommonProtocol {
-            // The protocol finds the bars itself.
-            for index in frames.variants.indices where frames.variants[index].crop == .auto {
-                frames.variants[index].crop = nil
-            }
-            let common = try CommonProtocol(
-                self, plannedVariants, samples, sources, configuration, host: host)
-            frames.common = common.videos
-            awaitedModels = common.awaitedModels
-            if let note = common.note { notes.append(note) }
-        }
-        if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
+        return usesTestSetVideos && needsRates
     }
 
-    /// Adds the column of real clips as a further variant.
+    /// Plans the reductions that give all videos of a sample the same size, length and rate.
+    private mutating func planCommonProtocol(
+        _ plannedVariants: [PlannedVariant], _ samples: [SampleRecord], _ sources: RunSources,
+        _ configuration: RunConfiguration, host: any PlanningHost
+    ) throws {
+        // The protocol finds the bars itself.
+        for index in frames.variants.indices where frames.variants[index].crop == .auto {
+            frames.variants[index].crop = nil
+        }
+        let common = try CommonProtocol(self, plannedVariants, samples, sources, configuration, host: host)
+        frames.common = common.videos
+        awaitedModels = common.awaitedModels
+        if let note = common.note { notes.append(note) }
+    }
+
+    /// Adds the column of real clips as a further variant. With `--real-clips`, the reference clips of one model are scored like
+    /// a model's videos, and get the same reductions as that model's.
     ///
     /// - Parameter seed: any seed of the column's model, if that model generates its videos.
     mutating func add(_ column: RealClipColumn, samples: [String], seed: Int) {
@@ -114,6 +129,7 @@ struct FramePlanner: Sendable {
         if let note = frames.noteOnInputBars { notes.append(.routine(note)) }
     }
 
+    /// Lists a variant's videos: each finished file, or else one entry for each sample, which stands for all its seeds.
     static func videos(
         of planned: PlannedVariant, at position: Int, samples: [String], _ settings: TestSetProtocol
     )

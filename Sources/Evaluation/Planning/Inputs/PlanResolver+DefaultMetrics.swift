@@ -148,6 +148,7 @@ extension PlanResolver {
         }
 
         let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
+        // With demo weights, no minimum size applies.
         let side = resolved.planned(metric).weights == .demo ? 0 : demands.side
         var reader = VideoHeader.Reader(host.guardedDecoder)
         for (position, source) in resolved.sources.enumerated() {
@@ -179,6 +180,7 @@ extension PlanResolver {
     private static func emptyColumns(of resolved: ResolvedPlan) -> [Omission] {
         let plan = resolved.plan
         return plan.metrics.compactMap { metric in
+            // Each element is a sample's reason, or nil if it lacks nothing. Inputs of single videos may fill a sample's gap.
             let lacks = Set(resolved.samples.map { plan.lack(of: metric, on: $0) })
             guard plan.hashed.ownInputsHash == nil, lacks.count == 1, case .lacks(let input)?? = lacks.first
             else {

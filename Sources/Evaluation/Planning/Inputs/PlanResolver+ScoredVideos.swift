@@ -32,6 +32,7 @@ extension PlanResolver {
         do {
             matching = try ClipMatching(references.videos, with: found.table, configuration)
         } catch TestSetError.question(let question) {
+            // A question is an error about ambiguous inputs that suggests options. Each suggestion is tried before it is shown.
             let tried = question.tried(counting: "video") { changes in
                 var changed = registry
                 changed.inputOptions = registry.inputOptions.applying(changes)
@@ -128,23 +129,12 @@ extension PlanResolver {
 
         let affectsPairs = found.importedModels.count > 1 && !check.onlyAddsInputs
         let doGuessesMatter = affectsPairs || !inputsRead.isEmpty || check.hasWrongGroups
-        var doubts: [String] = []
-        if let model = check.modelWithUnknownGap {
-            doubts.append(
-                "the list of prompts does not fit the videos of \(model), and their first frames do not show whether a "
-                    + "failed or repeated job has moved their numbers; list the videos in a manifest with the columns "
-                    + "video, model and prompt, or add --match name if equal numbers are the same sample")
-        }
-
+        let modelWithUnknownGap = check.modelWithUnknownGap
         let hasGrouped = try check.groupEqualFrames(areSeedsGuessed: found.seedNote != nil)
         let summary = TableSummary(
             check, matches: found.counts.explanations + (clips?.notes ?? []), seedNote: found.seedNote,
             hasGrouped: hasGrouped)
-        if check.fitsPromptsBothWays {
-            doubts.append(
-                "the prompts were matched by position with samples that the first frames contradict; "
-                    + (summary.names ?? "state the samples with a pattern or a manifest"))
-        }
+        let doubts = Self.doubtsAboutPrompts(check, summary, modelWithUnknownGap: modelWithUnknownGap)
         if wouldScoreWithGuesses, let doubt = doubts.first { throw TestSetError.unmatched(doubt) }
 
         let models = zip(found.importedModels, found.table.models).map { importedModel, rows in
@@ -158,6 +148,27 @@ extension PlanResolver {
             selected: VideoTable(check.uncontradicted.rows.filter { selected.contains($0.sample.id) }),
             summary: summary.lines + doubts + [advice].compactMap(\.self))
         return CheckedVideos(videos: videos, refutesSeeds: check.refutesSeeds)
+    }
+
+    /// Describes the ways in which prompts that were matched by their position in a list may belong to other videos.
+    ///
+    /// - Parameter modelWithUnknownGap: a model whose videos do not fit the list, at a place that first frames do not reveal.
+    private static func doubtsAboutPrompts(
+        _ check: TableCheck, _ summary: TableSummary, modelWithUnknownGap: String?
+    ) -> [String] {
+        var doubts: [String] = []
+        if let model = modelWithUnknownGap {
+            doubts.append(
+                "the list of prompts does not fit the videos of \(model), and their first frames do not show whether a "
+                    + "failed or repeated job has moved their numbers; list the videos in a manifest with the columns "
+                    + "video, model and prompt, or add --match name if equal numbers are the same sample")
+        }
+        if check.fitsPromptsBothWays {
+            doubts.append(
+                "the prompts were matched by position with samples that the first frames contradict; "
+                    + (summary.names ?? "state the samples with a pattern or a manifest"))
+        }
+        return doubts
     }
 
     /// Returns advice on repeating the command with a corrected table, which replaces the videos and the files matched with
@@ -183,7 +194,10 @@ extension PlanResolver {
         return "Then run: " + command.text
     }
 
-    /// - Parameter hasSettledPictures: whether it is known that the pictures beside the videos are no previews.
+    /// Returns the table to check: the videos with their samples' inputs and reference videos.
+    ///
+    /// - Parameter hasSettledPictures: whether it is known that the pictures beside the videos are no previews. If not, a picture
+    ///   that only has a video's name is not taken as its input image.
     private static func table(
         of found: VideoSet, _ samples: [Sample], clips: ClipMatching?, hasSettledPictures: Bool
     ) -> VideoTable {

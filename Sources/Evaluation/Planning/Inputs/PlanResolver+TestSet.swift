@@ -22,6 +22,7 @@ extension PlanResolver {
         registry.inputOptions.sharesPatterns = !(configuration.folders + configuration.importedModels).isEmpty
         var testSet: any TestSet =
             try outline ?? registry.testSet(id, files: files, annotations: configuration.annotations)
+        // Earlier versions derived other ids from some files. A results folder with such ids keeps them.
         if let naming = try storedNaming(of: testSet.samples) {
             registry.inputOptions.naming = naming
             testSet = try registry.testSet(id, files: files, annotations: configuration.annotations)
@@ -40,11 +41,13 @@ extension PlanResolver {
 
         let references = try GivenReferences(configuration.reference)
         let realVideos = Self.realVideos(of: testSet, in: files, namedBy: references)
+        // The files of `--reference` have to be matched with the samples, unless they are the test set's own videos.
         let clips = realVideos.isEmpty ? references.videos : []
         let matching: ClipMatching
         do {
             matching = try ClipMatching(clips, with: testSet.samples, configuration)
         } catch TestSetError.question(let question) {
+            // A question is an error about ambiguous inputs that suggests options. Each suggestion is tried before it is shown.
             let tried = question.tried { changes in
                 var changed = registry
                 changed.inputOptions = registry.inputOptions.applying(changes)
@@ -81,12 +84,13 @@ extension PlanResolver {
         in sources: inout RunSources, at path: String, _ registry: TestSetRegistry,
         _ configuration: RunConfiguration
     ) throws {
-        guard Set(sources.samples.map(\.hasRealVideo)).count > 1 else { return }
+        let hasImagesAndVideos = Set(sources.samples.map(\.hasRealVideo)).count > 1
+        guard hasImagesAndVideos else { return }
         let clips = try reader(of: [], configuration).repeatedClips(among: sources.samples)
         guard !clips.isEmpty else { return }
         let isStated = PathKind(at: path) != .folder || configuration.annotations != nil
-        let unasked = clips.filter { !$0.image.hasPrompt || !$0.video.hasPrompt }
-        if !isStated, let question = unasked.question(aboutFolder: path) {
+        let lackingPrompts = clips.filter { !$0.image.hasPrompt || !$0.video.hasPrompt }
+        if !isStated, let question = lackingPrompts.question(aboutFolder: path) {
             let tried = question.tried { changes in
                 var changed = registry
                 changed.inputOptions = registry.inputOptions.applying(changes)
@@ -192,42 +196,53 @@ extension PlanResolver {
         let selected = Set(selection.samples.map(\.id))
         let isByOrder = configuration.match == .order
 
-        // Usually only the videos of the selected samples are checked. But if a model lacks videos and also has unmatched files,
-        // those may be the missing ones under wrong names, and correcting that needs the videos of all samples.
-        let mayFillGap = all.grouped(by: \.model).contains { rowsOfModel in
+        // Check the matches by comparing the videos' first frames with the input images. Usually the selected samples suffice,
+        // but correcting a wrong match needs the videos of all samples.
+        let mayFillGap = Self.mayHaveMisnamedVideos(all, ofSamples: selected)
+        let needsAll = isByOrder || mayFillGap
+        var firstFrameCheck = try InputImageCheck(
+            all.filter { needsAll || selected.contains($0.sample.id) }, of: testSet, reader: reader,
+            isByOrder: isByOrder)
+        let hasCheckedOnlySome = firstFrameCheck.check.table.rows.count < all.count
+        if hasCheckedOnlySome, !firstFrameCheck.check.correctable.isEmpty {
+            firstFrameCheck = try InputImageCheck(all, of: testSet, reader: reader)
+        }
+        let limit = configuration.testSetCount > 1 ? ", in a plan with only this test set" : ""
+        let advice = try firstFrameCheck.require(
+            found, needsPartners: !selection.sampleInputsRead.isEmpty, saving: host.save
+        ) {
+            "List it under “models” in place of the folders\(limit): \($0)"
+        }
+
+        let rows = firstFrameCheck.check.table.rows
+        let table = isByOrder ? firstFrameCheck.check.table : found.table
+        let variants = zip(table.importedModels, table.models).map { importedModel, modelRows in
+            var model = PlannedVariant(importedModel, label: table.rows[modelRows[0]].label)
+            model.wrongStarts = firstFrameCheck.wrongStarts(of: importedModel.name)
+            return model
+        }
+        let summary = TableSummary(
+            firstFrameCheck.check, matches: found.files.notes, seedNote: found.seedNote
+        ).lines
+        return FinishedVideos(
+            models: variants, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
+            selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
+            summary: summary + [advice].compactMap(\.self)
+                + rows.map(\.model).uniqued().compactMap(firstFrameCheck.noteOnRedrawing))
+    }
+
+    /// Whether a model lacks videos of the selected samples and also has unmatched files, which may be the missing ones under
+    /// wrong names.
+    private static func mayHaveMisnamedVideos(_ rows: [VideoTable.Row], ofSamples selected: Set<String>)
+        -> Bool
+    {
+        rows.grouped(by: \.model).contains { rowsOfModel in
             let sampleIDs = rowsOfModel.map(\.sample.id).filter(selected.contains)
             let seeds = sampleIDs.grouped(by: \.self).map(\.count).max() ?? 1
             let hasUnmatchedFiles = !rowsOfModel.allSatisfy(\.hasSample)
             let lacksVideos = sampleIDs.count < seeds * selected.count
             return hasUnmatchedFiles && lacksVideos
         }
-        let needsAll = isByOrder || mayFillGap
-        var starts = try InputImageCheck(
-            all.filter { needsAll || selected.contains($0.sample.id) }, of: testSet, reader: reader,
-            isByOrder: isByOrder)
-        if starts.check.table.rows.count < all.count, !starts.check.correctable.isEmpty {
-            starts = try InputImageCheck(all, of: testSet, reader: reader)
-        }
-        let limit = configuration.testSetCount > 1 ? ", in a plan with only this test set" : ""
-        let advice = try starts.require(
-            found, needsPartners: !selection.sampleInputsRead.isEmpty, saving: host.save
-        ) {
-            "List it under “models” in place of the folders\(limit): \($0)"
-        }
-
-        let rows = starts.check.table.rows
-        let table = isByOrder ? starts.check.table : found.table
-        let variants = zip(table.importedModels, table.models).map { importedModel, modelRows in
-            var model = PlannedVariant(importedModel, label: table.rows[modelRows[0]].label)
-            model.wrongStarts = starts.wrongStarts(of: importedModel.name)
-            return model
-        }
-        let summary = TableSummary(starts.check, matches: found.files.notes, seedNote: found.seedNote).lines
-        return FinishedVideos(
-            models: variants, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
-            selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
-            summary: summary + [advice].compactMap(\.self)
-                + rows.map(\.model).uniqued().compactMap(starts.noteOnRedrawing))
     }
 
     /// The models that `import` has matched.
@@ -249,8 +264,9 @@ extension PlanResolver {
             var model = PlannedVariant(importedModel)
             // The import knew neither this run's samples nor its crop and offset.
             if importedModel.warning != nil {
-                let starts = try InputImageCheck(rows, of: testSet, reader: reader(of: rows, configuration))
-                model.wrongStarts = starts.wrongStarts(of: importedModel.name)
+                let firstFrameCheck = try InputImageCheck(
+                    rows, of: testSet, reader: reader(of: rows, configuration))
+                model.wrongStarts = firstFrameCheck.wrongStarts(of: importedModel.name)
             }
             finished.append(
                 FinishedVideos(

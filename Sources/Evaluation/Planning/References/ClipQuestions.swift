@@ -6,6 +6,9 @@ import Tensor
 /// For example, a model writes 16 frames at 8 fps, and the real videos have 300 frames at 30 fps. Only the user knows how many
 /// real frames one generated frame spans. Until an option such as `--reference-stride` says so, the question is open, and the
 /// metrics that depend on it get no value. `ClipQuestion` lists the kinds of questions.
+///
+/// A witness is one of the few videos of a model that are decoded and compared with their references. A video's pace is how fast
+/// it moves through its reference video; it is `.open` if the stride is unknown.
 package struct ClipQuestions: Sendable, Equatable {
     /// A video of the plan.
     struct Video {
@@ -19,6 +22,7 @@ package struct ClipQuestions: Sendable, Equatable {
         var question: ClipQuestion
         /// The videos that the question concerns, or nil for all videos of the model.
         var videos: Set<PlannedFrames.Address>?
+        /// Whether distribution metrics get no value either. Otherwise only paired metrics are affected.
         var affectsSets: Bool
     }
 
@@ -45,6 +49,10 @@ package struct ClipQuestions: Sendable, Equatable {
         }
     }
 
+    /// Returns the question about one model, or nil if there is none.
+    ///
+    /// If most strides are known, the witnesses may show that the frames are paired wrongly all the same, and that question comes
+    /// first. Otherwise the question is for the unknown strides, and the witnesses can only suggest an answer.
     private static func question(
         about videos: [Video], in pairs: VideoPairs, _ reader: inout VideoHeader.Reader
     )
@@ -117,7 +125,8 @@ package struct ClipQuestions: Sendable, Equatable {
         guard let openQuestion = openQuestions[variantIndex] else { return false }
         if metric.neededInputs.contains(.referenceSet) { return openQuestion.affectsSets }
         guard metric.neededInputs.contains(.realClip) else { return false }
-        // Such a metric scores the given frames by definition.
+        // `copies` asks whether the model was given the frames that it has copied from the reference. A metric whose id ends in
+        // `with-first` scores the given frames by definition, so the answer does not matter to it.
         if case .copies = openQuestion.question { return !metric.id.hasSuffix("with-first") }
         return true
     }
@@ -166,6 +175,7 @@ extension ClipQuestions {
         }
     }
 
+    /// Words a variant's question. The suggested options name the models, unless all models have that question.
     private func text(ofVariant variantIndex: Int) -> String? {
         guard let question = openQuestions[variantIndex]?.question else { return nil }
         let variantIndices = openQuestions.keys.sorted().filter { openQuestions[$0]?.question == question }

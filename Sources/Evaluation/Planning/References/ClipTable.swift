@@ -8,7 +8,7 @@ import Metrics
 /// A clip is the part of a real video that a model's video should show, such as 16 frames at stride 3 from the input frame,
 /// cropped to 256×256. Models with different lengths or strides get different clips of the same video. The plan's `CutRules`,
 /// called cuts, have what is known beforehand; this table completes them from the models' videos, and words the notes about
-/// them.
+/// them. A reduction is what `--protocol common` does to bring a video to the size, length and rate that all models share.
 package struct ClipTable {
     /// The clips of each variant, by its index.
     package let models: [ClipTable.VariantClips]
@@ -65,6 +65,7 @@ package struct ClipTable {
     /// Returns a variant's reductions by sample id. There are none without `--protocol common`.
     private static func reductions(ofVariant index: Int, in plan: RunPlan) -> [String: FrameReduction] {
         guard let common = plan.hashed.frames?.common else { return [:] }
+        // A variant without seeds has one video for each sample, with the number 0.
         let seeds = plan.variants[index].seeds.map(\.stored) + [0]
         var reductions: [String: FrameReduction] = [:]
         for sample in plan.selection {
@@ -80,6 +81,7 @@ package struct ClipTable {
 
     /// The clip of a variant and a sample, or nil while its format or stride is unknown.
     subscript(variant: Int, sample: String) -> ClipSpec? {
+        // A model gets no clip until the user has settled a doubtful stride.
         if plan.variants[variant].competes, models[variant].isOpen(sample) { return nil }
         // A model's own frame rate would keep models from sharing a clip.
         return models[variant].clip(of: sample, framesPerSecond: plan.testSet.settings.framesPerSecond)
@@ -90,11 +92,11 @@ package struct ClipTable {
         guard let sample = real.sample else { return [] }
         let known = models.indices.filter { self[$0, sample] != nil }
         let clips = known.map { variantIndex -> ReferenceVideo in
-            let clipOwner = clipOwner(ofClipOf: sample, to: variantIndex, among: known)
+            let source = variantProvidingClip(of: sample, to: variantIndex, among: known)
             var video = ReferenceVideo(
-                path: real.path, clip: models[clipOwner].isWhole(sample) ? nil : self[clipOwner, sample],
+                path: real.path, clip: models[source].isWhole(sample) ? nil : self[source, sample],
                 variantIndex: variantIndex, sample: sample)
-            video.view.reduction = models[clipOwner].reductions[sample]
+            video.view.reduction = models[source].reductions[sample]
             return video
         }
         guard var shared = clips.first, clips.allSatisfy({ $0.clip == shared.clip && $0.view == shared.view })
@@ -103,17 +105,17 @@ package struct ClipTable {
         return [shared]
     }
 
-    /// Returns the variant whose clip this variant uses. Variants whose reduced clips show the same moments share one, so that
-    /// they are compared with the very same pixels.
-    private func clipOwner(ofClipOf sample: String, to variantIndex: Int, among known: [Int]) -> Int {
+    /// Returns the variant whose clip this variant uses. Variants whose reduced clips have the same stride and offset share one,
+    /// so that they are compared with the very same pixels. They take the clip whose frames are spaced most evenly.
+    private func variantProvidingClip(of sample: String, to variantIndex: Int, among known: [Int]) -> Int {
         let variantClips = models[variantIndex]
         guard let stride = variantClips.reducedStride(of: sample) else { return variantIndex }
-        let showingSameMoments = known.filter { index in
+        let withSameTiming = known.filter { index in
             models[index].reducedStride(of: sample) == stride
                 && models[index].rule.offset == variantClips.rule.offset
         }
         func unevenness(_ index: Int) -> Double { models[index].reductions[sample]?.unevenness ?? 0 }
-        return showingSameMoments.min { unevenness($0) < unevenness($1) } ?? variantIndex
+        return withSameTiming.min { unevenness($0) < unevenness($1) } ?? variantIndex
     }
 }
 
@@ -169,9 +171,9 @@ extension ClipTable {
             return "\(model.cut.formatText), from \(start)"
         }
         let groups = models.indices.grouped { texts[$0] }
-        let remarks = cuts.crop.map { " (within the crop \($0))" } ?? ""
-        guard groups.count > 1 else { return texts[0] + remarks }
-        return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + remarks
+        let cropText = cuts.crop.map { " (within the crop \($0))" } ?? ""
+        guard groups.count > 1 else { return texts[0] + cropText }
+        return groups.map { "\(texts[$0[0]]) (\(names($0)))" }.joined(separator: "; ") + cropText
     }
 
     /// The text for `PlannedReference.title`.
@@ -190,10 +192,10 @@ extension ClipTable {
         let readers = plan.metrics.filter(\.readsReferences).map(\.id)
         guard !readers.isEmpty else { return nil }
         func fact(_ kind: ScoreFact.Kind, about variantIndices: [Int], advice: String) -> ScoreFact {
-            let owners = variantIndices.count < movingVariants.count ? " of \(names(variantIndices))" : ""
+            let ofVariants = variantIndices.count < movingVariants.count ? " of \(names(variantIndices))" : ""
             return ScoreFact(
                 kind, variants: variantIndices.map { plan.variants[$0].id }, metrics: readers,
-                note: "\(kind.text(owners: owners)); \(advice)")
+                note: "\(kind.text(owners: ofVariants)); \(advice)")
         }
         if models.contains(where: \.hasCutVideos) {
             return fact(.assumedCut, about: movingVariants, advice: "--reference-stride sets the stride")
@@ -207,6 +209,7 @@ extension ClipTable {
         return fact(.assumedStride(stride), about: assumed, advice: advice)
     }
 
+    /// The caveats about models whose videos fit another stride or window of the real videos than that of their clips.
     private var misfits: [ScoreFact] {
         let found = zip(models, plan.variants).flatMap { model, variant in
             [model.otherStride(than: variant), model.otherWindow(than: variant)].compactMap(\.self)
@@ -252,9 +255,9 @@ extension ClipTable {
         return models.indices.filter { !short[$0].isEmpty }.grouped { short[$0] }.map { variantIndices in
             let samples = short[variantIndices[0]]
             let kind = ScoreFact.Kind.shortReferences(videos: samples.count, total: cuts.sources.count)
-            let owners = variantIndices.count < models.count ? " of \(names(variantIndices))" : ""
+            let ofVariants = variantIndices.count < models.count ? " of \(names(variantIndices))" : ""
             let note =
-                "\(kind.text(owners: owners)) at \(models[variantIndices[0]].strideText) (\(RunWarnings.listed(samples))); "
+                "\(kind.text(owners: ofVariants)) at \(models[variantIndices[0]].strideText) (\(RunWarnings.listed(samples))); "
                 + effects.joined(separator: "; ")
             return ScoreFact(
                 kind, variants: variantIndices.map { plan.variants[$0].id }, metrics: readers.map(\.id),

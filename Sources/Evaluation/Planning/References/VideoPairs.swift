@@ -42,6 +42,12 @@ package struct PlannedVideoKey: Hashable, Sendable {
 /// The pairs are matched once, when the plan is made. For each video, this type knows the real file, which of its frames form
 /// the reference clip, or why there is none. If the right frames are in doubt, it holds a `ClipQuestion` for the user. It also
 /// makes the texts that identify a clip in the keys of stored scores.
+///
+/// A clip comes from one of four places:
+/// - A procedural test set renders it (`areRendered`), and there is no file.
+/// - A dataset prescribes its frames and format (`prescribed`).
+/// - It is cut from the sample's own real video, by the rules in `cuts`.
+/// - It is a file that a manifest names, or that has been matched among those of `--reference`.
 package struct VideoPairs: Sendable {
     package struct Video {
         /// The sample, with any inputs that only this video has.
@@ -56,7 +62,7 @@ package struct VideoPairs: Sendable {
     private var files: [PlannedVideoKey: String] = [:]
     /// The shortened hash of each readable reference video with its sample, in the plan's order.
     private var pairs: [(sample: String, content: String)] = []
-    /// The parts of the reasons why videos have no clip, by sample and `PlannedVideoKey.video`.
+    /// The reasons why videos have no clip, in the form of `Reason.parts`, by sample and `PlannedVideoKey.video`.
     private(set) var gaps: [String: [String: [String]]] = [:]
     /// How clips were matched, or why they were not.
     private(set) var notes: [String] = []
@@ -95,16 +101,27 @@ package struct VideoPairs: Sendable {
         fitting = configuration.fitting
         cuts = ownCuts?.cuts.areCutAlready == true ? nil : ownCuts?.cuts
         prescribed = testSet.definition.clipStride == nil ? nil : testSet.protocolSettings
-        let matched = matching.files
         hasProtocol = testSet.definition.source == .procedural || testSet.definition.prescribesClips
         areLinked = ownCuts != nil || configuration.reference.isEmpty
-        areReferenceSet = !hasProtocol && (areLinked || !matched.isEmpty)
+        areReferenceSet = !hasProtocol && (areLinked || !matching.files.isEmpty)
         notes = matching.notes
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
-        var reasons: [String: [(video: String, parts: [String]?)]] = [:]
         let finished = testSet.finishedVideos(of: samples)
+        findFiles(matching, ownCuts: ownCuts) { finished[$0] ?? chosen[$0.sample] }
+        alignment = try frames.pairs(with: self, samples, fitting: fitting)
+        try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
+    }
+
+    /// Finds the reference file of each video, and records in `gaps` why the others have none.
+    ///
+    /// - Parameter sampleOfVideo: returns the sample with the video's own inputs, or nil if it is not selected.
+    private mutating func findFiles(
+        _ matching: ClipMatching, ownCuts: CutPlanner.Result?, sampleOfVideo: (PlannedVideoKey) -> Sample?
+    ) {
+        let matched = matching.files
+        var reasons: [String: [(video: String, parts: [String]?)]] = [:]
         for key in matching.keys {
-            guard let sample = finished[key] ?? chosen[key.sample] else { continue }
+            guard let sample = sampleOfVideo(key) else { continue }
             var reason: Reason?
             let linked = ownCuts == nil ? try? matched[key]?.get() : ownCuts?.files[sample.id]
             if let file = linked ?? sample.reference {
@@ -126,10 +143,9 @@ package struct VideoPairs: Sendable {
             if haveSameReason { return videos[0].parts.map { ["": $0] } }
             return videos.reduce(into: [:]) { byVideo, gap in byVideo[gap.video] = gap.parts }
         }
-        alignment = try frames.pairs(with: self, samples, fitting: fitting)
-        try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
     }
 
+    /// Checks whether the videos fit their clips, and keeps the doubts that only the user can settle.
     private mutating func askQuestions(about planner: FramePlanner, sample: (PlannedVideoKey) -> Sample?)
         throws
     {
@@ -162,7 +178,7 @@ package struct VideoPairs: Sendable {
 
     func hasClip(_ video: Video) -> Bool { areRendered || file(at: video.key) != nil }
 
-    /// The identity of each sample's reference clips, for runs that are joined. The videos of one sample may have different
+    /// The identity of each sample's reference clips, for reports of several runs. The videos of one sample may have different
     /// clips.
     var contents: [String: String] {
         Dictionary(grouping: pairs, by: \.sample).mapValues {
@@ -210,6 +226,8 @@ package struct VideoPairs: Sendable {
                 of: sample.id, variantIndex: video.address.variantIndex, step: pairing.step)
         {
             let variantIndex = video.address.variantIndex
+            // For some variants, only a video's length shows whether the real video has been cut to match it already. Such a
+            // real video is read frame by frame.
             let isCut =
                 alignment.awaitingLength.contains(variantIndex)
                 && cuts.isCutAlready(sample.id, variantIndex: variantIndex, videoLength: video.frames)

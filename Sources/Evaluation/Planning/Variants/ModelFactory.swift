@@ -93,18 +93,13 @@ struct BundledFactory: ModelFactory {
         setup.options = try Self.options(values, of: options)
         let warnings = try GeneratorRegistry.checkWeights(
             of: type.id, setup, ofMetrics: WeightChoice(commonWeights))
-        if standsInForOfficial, setup.weights.includesOfficial {
-            // Random weights have the shapes, and so the cost, of the official ones. The salt gives each checkpoint its own
-            // identity.
-            let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
-            let customEntries = setup.weights.entries.prefix { $0 != .official }
-            setup.weights = customEntries.isEmpty ? standIn : .list(customEntries + [standIn])
-            // The demo's test sets would make random weights small.
-            setup.size = .full
-        }
-        let others = GeneratedFirstFrame.removed(from: setup.options)
+        if standsInForOfficial, setup.weights.includesOfficial { Self.replaceOfficial(weights, in: &setup) }
+
+        // Only the weights and the options for generating the first frame decide which networks are loaded. A variant that
+        // agrees with an earlier one in these is derived from it.
+        let videoOptions = GeneratedFirstFrame.removed(from: setup.options)
         let key = Networks(
-            weights: weights, firstFrameOptions: setup.options.filter { others[$0.key] == nil })
+            weights: weights, firstFrameOptions: setup.options.filter { videoOptions[$0.key] == nil })
         if var built = builtByNetworks[key], let withOptions = built.generator.abilities.withOptions {
             try GeneratorRegistry.check(setup.options, for: type.id)
             built.generator = try withOptions(setup)
@@ -120,6 +115,16 @@ struct BundledFactory: ModelFactory {
         }
         builtByNetworks[key] = built
         return built
+    }
+
+    /// Replaces the official weights, and all later sources, with random ones. They have the same shapes, and so the same cost.
+    private static func replaceOfficial(_ weights: String, in setup: inout GeneratorSetup) {
+        // The salt gives each checkpoint its own identity.
+        let standIn = WeightChoice.synthetic(salt: "stand-in for \(weights)")
+        let customEntries = setup.weights.entries.prefix { $0 != .official }
+        setup.weights = customEntries.isEmpty ? standIn : .list(customEntries + [standIn])
+        // The demo's test sets would make random weights small.
+        setup.size = .full
     }
 
     /// The generator's options for some values of its settings.
@@ -182,9 +187,11 @@ struct CustomFactory: ModelFactory {
     private let programs: ExternalPrograms
     private let host: any PlanningHost
     private let processes: ExternalGenerator.Processes
+    /// The script with the first value of each setting. It tells which options and components the model has.
     private let first: ExternalGenerator
     private let firstValues: [String: OptionValue]
-    private var count = 0
+    /// The number of variants built so far. It gives each its own `BuiltGenerator.networks`.
+    private var builtCount = 0
 
     /// Starts the program with the first value of each setting, to learn which options it has.
     ///
@@ -242,6 +249,7 @@ struct CustomFactory: ModelFactory {
         try build(values, reference: nil)
     }
 
+    /// - Parameter reference: the built-in generator's setup, if the script is the adapter of `ReferenceFactory`.
     mutating func build(_ values: SettingValues, reference: ReferenceSetup?) throws -> BuiltGenerator {
         let options = values.filter { first.optionNames.contains($0.key) }
         // The script was started once with the first value of each setting, and that generator can serve as the first variant.
@@ -250,23 +258,25 @@ struct CustomFactory: ModelFactory {
             options[$0.option] == nil && first.options[$0.option] == .flag($0.offValue)
         }
         let isFirst =
-            count == 0 && !dropsSwitch && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
-        // A variant may have other options than the first, such as another pipeline's. It must not drop any.
+            builtCount == 0 && !dropsSwitch && options.allSatisfy { firstValues[$0.key] == $0.value.parsed }
+        // With other values, such as another pipeline, the script may have other options than `first`. All are therefore
+        // required, so that it fails instead of ignoring one.
         let generator =
             try isFirst
             ? first
             : programs.generator(
                 Self.program(path, options, required: Array(options.keys)), processes, host,
                 reference: reference)
-        count += 1
+        builtCount += 1
         let flags = components.map(\.option)
         let shown = generator.options.filter { !flags.contains($0.key) }.map { name, value in
             VariantSetting(name, VariantSetting.text(ofNumber: value.text))
         }
         let ignored = generator.ignoresNegativePrompt ? [VariantSetting.negativePrompt] : []
-        return BuiltGenerator(generator: generator, networks: count, values: shown, ignored: ignored)
+        return BuiltGenerator(generator: generator, networks: builtCount, values: shown, ignored: ignored)
     }
 
+    /// Returns a script with its options. It rejects a `required` option that it does not have, and ignores any other.
     private static func program(_ path: String, _ values: SettingValues, required: [String]) throws
         -> WorkerProgram
     {
@@ -307,6 +317,7 @@ struct ReferenceFactory: ModelFactory {
         return try adapted(bundled.ablate(original, values, to: row), values)
     }
 
+    /// Returns the adapter script with the weights and settings of `original`, plus the values that only the script knows.
     private mutating func adapted(_ original: BuiltGenerator, _ values: SettingValues) throws
         -> BuiltGenerator
     {

@@ -40,6 +40,7 @@ struct ModelVariants {
     private let rows: [Ablation]
     private let ablationsOrigin: VariantSetting.Origin
 
+    /// The settings of FrameInit. `ds` and `dt` are the spatial and temporal stop frequency; `stopFrequency` sets both.
     static let frameInitSettings: Set = [
         VariantSetting.noiseStep, "ds", "dt", VariantSetting.stopFrequency, "frameinit-filter",
         "filter-order",
@@ -79,6 +80,7 @@ struct ModelVariants {
     )
         throws -> [Ablation]
     {
+        // For each value, whether the component is on.
         let states = try setting.values.map { value in
             if value.isDefault { return true }
             guard
@@ -88,6 +90,7 @@ struct ModelVariants {
             }
             return flag != component.offValue
         }
+        // `ablation` takes the components to switch off: those that the row lacks, and the varied one if it is off.
         return [true, false].filter(states.contains).flatMap { isOn in
             rows.map { row in components.ablation { !row.has($0) || ($0 == component && !isOn) } }
         }.uniqued()
@@ -95,6 +98,7 @@ struct ModelVariants {
 
     /// How many variants there are at most.
     var count: Int {
+        // The cap keeps an absurd number of combinations from overflowing, also when it is multiplied by the rows.
         let combinations = factors.reduce(1) { count, factor in
             let product = count.multipliedReportingOverflow(by: factor.levels.count)
             return product.overflow ? .max / 16 : min(product.partialValue, .max / 16)
@@ -126,14 +130,11 @@ struct ModelVariants {
             warnings += built.warnings + built.generator.abilities.warnings
             for row in rows {
                 let ablated = try ablate(built, values, row: row, with: &factory)
-                variants.append(variant(of: ablated, combination, values, row: row))
+                variants.append(draft(of: ablated, combination, values, row: row))
             }
         }
-        // A factor may not apply to a row, as τ does not without FrameInit. That row is kept once instead of once for each level,
-        // and is listed after the variants that have all factors.
-        let distinct = variants.uniqued { Combination(choices: $0.choices, row: $0.row) }
-        let byFactorCount = distinct.grouped(by: \.choices.count)
-        variants = byFactorCount.sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
+        variants = Self.withoutRepetitions(variants)
+        // The generators' title names the model, unless it varies with the settings.
         let ownTitle = titles.count == 1 ? nil : choice.bundled?.descriptor.title
         let model = choice.name ?? ownTitle ?? titles.compactMap(\.self).min() ?? choice.id
         var planned = Planned(warnings: warnings.uniqued() + levelsWithoutEffect(in: variants, of: model))
@@ -153,6 +154,15 @@ struct ModelVariants {
             return mayBeUnused && variants.allSatisfy { $0.settings[name] == nil }
         }
         return planned
+    }
+
+    /// Removes the drafts that are repeated because a factor does not apply to their row, as τ does not without FrameInit.
+    ///
+    /// Such a row is kept once instead of once for each level, and is listed after the variants that have all factors.
+    private static func withoutRepetitions(_ variants: [VariantDraft]) -> [VariantDraft] {
+        let distinct = variants.uniqued { Combination(choices: $0.choices, row: $0.row) }
+        let byFactorCount = distinct.grouped(by: \.choices.count)
+        return byFactorCount.sorted { $0[0].choices.count > $1[0].choices.count }.flatMap(\.self)
     }
 
     /// The one variant that the command would run without its factors; nil if the levels do not include it.
@@ -181,13 +191,14 @@ struct ModelVariants {
                 Combination(
                     choices: variants[index].choices.filter { $0.factor != name }, row: variants[index].row)
             }
-            let twins = variants.indices.filter { inactive[$0][name] != nil }.grouped(by: otherLevels)
-                .filter { $0.count > 1 }
-            guard let first = twins.first, let reason = inactive[first[0]][name] else { return nil }
+            // Groups of variants that differ only in this factor, and whose generators say that it has no effect.
+            let unaffected = variants.indices.filter { inactive[$0][name] != nil }
+            let identicalGroups = unaffected.grouped(by: otherLevels).filter { $0.count > 1 }
+            guard let first = identicalGroups.first, let reason = inactive[first[0]][name] else { return nil }
 
             let levels = first.flatMap { variants[$0].choices }.filter { $0.factor == name }.map(
                 \.level.label)
-            let isEverywhere = twins.count == Set(variants.indices.map(otherLevels)).count
+            let isEverywhere = identicalGroups.count == Set(variants.indices.map(otherLevels)).count
             return "the levels \(levels.joined(separator: ", ")) of \(name) give identical videos in "
                 + "\(isEverywhere ? "" : "some variants of ")“\(model)”: \(reason)"
         }
@@ -208,6 +219,7 @@ struct ModelVariants {
         return values.filter { !$0.value.isDefault }
     }
 
+    /// Whether a setting may be without effect. That is known only for the built-in generators, which have an `original`.
     private func isConditional(_ name: String) -> Bool {
         choice.original != nil && Self.conditional.contains(name)
     }
@@ -226,14 +238,19 @@ struct ModelVariants {
         return try factory.ablate(built, values, to: components.ablation { !row.has($0) || !current.has($0) })
     }
 
-    private func variant(
+    /// Makes the draft of a variant, and works out the settings that it really runs with.
+    ///
+    /// They start from what the generator reports. The user's values then replace or complete these, and each component is
+    /// recorded by its name as on or off, in place of its switch.
+    private func draft(
         of built: BuiltGenerator, _ combination: [Choice], _ values: SettingValues, row: Ablation
     ) -> VariantDraft {
         let identified = choice.bundled == nil ? [] : built.generator.identity.optionValues
         var settings = Dictionary((identified + built.values).map { ($0.name, $0.value) }) { $1 }
         for (name, value) in values where !components.contains(where: { $0.option == name }) {
-            let effect = name == VariantSetting.stopFrequency ? "ds" : name
-            let takesEffect = !isConditional(name) || settings[effect] != nil
+            // The generator knows `stopFrequency` only as `ds` and `dt`.
+            let nameInGenerator = name == VariantSetting.stopFrequency ? "ds" : name
+            let takesEffect = !isConditional(name) || settings[nameInGenerator] != nil
             // A built-in generator's identity may hold a derived value, such as 999 for τ = 1000 or the hash of a layout video,
             // so the given value replaces it. A custom model's own report of a value is kept.
             let showsGivenValue = choice.original != nil || settings[name] == nil
@@ -290,10 +307,12 @@ extension ModelVariants {
         return parts.isEmpty ? "" : " (\(parts.joined(separator: ", ")))"
     }
 
+    /// Returns the settings to record, factors first, each with the origin of its value.
     private func settings(of variant: VariantDraft, _ defaults: (VariantSetting) -> VariantSetting.Origin)
         -> [VariantSetting]
     {
-        // Stored toggles have the paper's three. Reports know the others by their kind, in the model's order.
+        // The paper's three components are stored with a variant as its toggles. Any others are marked with the kind `component`,
+        // by which reports recognise them, and come last, in the model's order.
         let otherComponents = components.map(\.name).filter {
             !components.includesPaperComponents || Ablation.Component(rawValue: $0) == nil
         }
