@@ -48,17 +48,7 @@ extension PlanFileReader {
         var items = tables + figures
         let quoted = tables.flatMap(\.value.quoted).map(\.name)
         for index in items.indices { items[index].value.namesQuotedElsewhere = quoted }
-        let requests = tables.map(\.value)
-        let isUsable: KeyValuePairs = [
-            "quoted": requests.contains { $0.isPlainTableOfMeans && $0.subject != "ablation" },
-            "seconds": requests.contains(where: \.isPlainTableOfMeans),
-            "seed_std": requests.contains(where: \.canShowSeedDeviation),
-        ]
-        for (key, hasTable) in isUsable where !hasTable && common.node(key) != nil {
-            problems.add(
-                "\(key): no table takes it from here; add the plain table “main”, or move it to an entry",
-                at: common.line(of: key))
-        }
+        checkUse(ofCommon: common, by: tables.map(\.value))
 
         guard let folder = common.text("folder") else {
             if common.node("folder") == nil {
@@ -74,6 +64,21 @@ extension PlanFileReader {
             page: page(common, beside: items.map(\.value.options.name)))
     }
 
+    /// Records a problem for each common key that only some kinds of table can use, if there is no such table.
+    private func checkUse(ofCommon common: PlanFileFields, by tables: [ExcerptRequest]) {
+        let isUsable: KeyValuePairs = [
+            "quoted": tables.contains { $0.isPlainTableOfMeans && $0.subject != "ablation" },
+            "seconds": tables.contains(where: \.isPlainTableOfMeans),
+            "seed_std": tables.contains(where: \.canShowSeedDeviation),
+        ]
+        for (key, hasTable) in isUsable where !hasTable && common.node(key) != nil {
+            problems.add(
+                "\(key): no table takes it from here; add the plain table “main”, or move it to an entry",
+                at: common.line(of: key))
+        }
+    }
+
+    /// Returns the name of the page without `.md`. It must differ from the `names` of the tables and figures.
     private func page(_ fields: PlanFileFields, beside names: [String]) -> String? {
         guard let file = fields.text("page") else { return nil }
         let name = file.value.withoutEnding
@@ -88,6 +93,7 @@ extension PlanFileReader {
         return name
     }
 
+    /// Reads one entry of `tables` or `figures`. `ownFields` is nil for an entry that is a single word, such as `main`.
     private func item(_ kind: ExcerptRequest.Kind, _ entry: Placed<Node>, common: PlanFileFields) -> Placed<
         ExcerptRequest
     >? {
@@ -97,6 +103,7 @@ extension PlanFileReader {
         guard let (subject, ownFields) = named(entry, in: "\(kind.rawValue)s", "NAME", known: known) else {
             return nil
         }
+        /// Returns the entry's own fields if they have the key, and otherwise the common ones.
         func fields(with key: String) -> PlanFileFields {
             ownFields.flatMap { $0.node(key) == nil ? nil : $0 } ?? common
         }
@@ -122,7 +129,7 @@ extension PlanFileReader {
             pairs("cite", in: $0, example: "SEINE: chen2023seine")
         }
         if kind == .table {
-            // Common `marks` and `bold` go to the tables that have verdicts.
+            // Common `marks` and `bold` go only to the tables with verdicts, which are the results of statistical tests.
             let hasVerdicts = request.hasVerdicts
             func verdictFields(with key: String) -> PlanFileFields? {
                 hasVerdicts ? fields(with: key) : ownFields

@@ -106,6 +106,7 @@ package struct PlanSource: Sendable {
         plan.run.directory = FileManager.default.currentDirectoryPath
         plan.changingOptions = overrides.affectingResults.commandOptions
 
+        // `--table` selects the test sets of some tables of the ConsistI2V paper. The recorded plan has all of them.
         let sourceOfAllTables = withAllTables(beside: plan)
         plan.command = sourceOfAllTables.command(with: options)
         // Where no plan can express the options, the recorded command still has them.
@@ -187,6 +188,7 @@ package struct PlanSource: Sendable {
         var plan = try renaming(PlanFileReader.synonyms, in: root)
         for (list, names) in ["test_sets": ["suite": "test_set"], "models": ["system": "model"]] {
             guard var value = plan.mapping?[list] else { continue }
+            // The value is a list of entries or a single one. `renaming` changes only mappings, so both cases can be tried.
             if var entries = value.sequence {
                 for index in entries.indices { entries[index] = try renaming(names, in: entries[index]) }
                 value = .sequence(entries)

@@ -24,8 +24,8 @@ package final class SweepArchive: Sendable {
     private struct State {
         let start = ProcessInfo.processInfo.systemUptime
         var lastSave = ProcessInfo.processInfo.systemUptime
-        /// The stamp of the backup's database when this process last read or wrote it. Another stamp means that another process
-        /// has changed it.
+        /// The stamp (size, inode and times) of the backup's database when this process last read or wrote it. Another stamp
+        /// means that another process has changed it.
         var lastSeenBackup: FileStamp?
         /// The local videos that this process has put into the backup or found there. They are not read again.
         var savedVideos: Set<FileStamp> = []
@@ -105,6 +105,7 @@ package final class SweepArchive: Sendable {
         return note
     }
 
+    /// Adds the backup to the local results, or copies it whole if there are none. Returns what to tell the user.
     private func merge(into store: Store) throws -> String? {
         guard try !store.runs().isEmpty else {
             try replaceContents(of: store)
@@ -176,6 +177,7 @@ package final class SweepArchive: Sendable {
     package func save(_ store: Store) throws {
         state.withLock {
             $0.lastSave = ProcessInfo.processInfo.systemUptime
+            // A placeholder marks that work has begun here, even if there was no backup yet; see `keepBoth`.
             $0.lastSeenBackup = $0.lastSeenBackup ?? FileStamp(path: backupFolder.store, text: "")
         }
         try restore(into: store)

@@ -9,6 +9,7 @@ import Store
 package enum SlurmCluster {
     /// The record of the submitted jobs, which is saved as `slurm/jobs.json` in the results folder.
     package struct Submission: Sendable, Hashable, Codable {
+        /// The number of the job array.
         package var array: String
         /// The number of the report job. It is empty if Slurm took the array, but not the report job.
         package var report: String
@@ -117,11 +118,8 @@ package enum SlurmCluster {
         try write(request.planText, copy(ofPlan: request.planText, in: folder))
         try write(request.arrayScript.text, arrayScript)
         try write(request.reportScript.text, reportScript)
-        // How the jobs of an earlier submission ended says nothing of these.
-        for name in try FileManager.default.contentsOfDirectory(atPath: folder.jobs)
-        where name.wholeMatch(of: #/(report|shard-\d+)\.exit/#) != nil {
-            try FileManager.default.removeItem(atPath: "\(folder.jobs)/\(name)")
-        }
+        try removeExitFiles(in: folder)
+
         var submission = Submission(array: "", report: "", shards: request.tasks, plan: request.plan)
         submission.command = request.command
         submission.planHashes = try request.previews.map { try $0.plan.hash }
@@ -137,6 +135,7 @@ package enum SlurmCluster {
                 failure, job: "job array",
                 ifRejected: "Nothing was submitted. `--dry-run` prints the scripts.")
         }
+        // Only the answer of `sbatch` tells which cluster has taken the array, so this cannot be checked beforehand.
         if let previous, !activeEarlierJobs.isEmpty, previous.cluster != submission.cluster {
             let isCancelled = submission.client.cancel(submission.array)
             throw RunnerError.slurm(
@@ -161,6 +160,14 @@ package enum SlurmCluster {
         }
         try save(submission, in: folder)
         return submission
+    }
+
+    /// Removes the files, such as `shard-3.exit`, that say how earlier jobs have ended. They would be taken for the new jobs'.
+    private static func removeExitFiles(in folder: SweepFolder) throws {
+        for name in try FileManager.default.contentsOfDirectory(atPath: folder.jobs)
+        where name.wholeMatch(of: #/(report|shard-\d+)\.exit/#) != nil {
+            try FileManager.default.removeItem(atPath: "\(folder.jobs)/\(name)")
+        }
     }
 
     private static func fate(ofArray submission: Submission, isCancelled: Bool) -> String {

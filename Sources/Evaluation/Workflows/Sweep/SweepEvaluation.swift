@@ -97,6 +97,7 @@ public struct SweepEvaluation: Sendable {
         try root.claimed(during: body)
     }
 
+    /// Returns a driver for the plan as this command has changed it, with its filter, threads and shard.
     package func driver() throws -> EvaluationDriver {
         var plan = plan
         plan.withPublished = withPublished || plan.withPublished
@@ -233,6 +234,7 @@ public struct SweepReport: Sendable {
     public var exitCode: Int32 {
         let codes = Set(outcomes.map(\.exitCode))
         if codes.contains(130) { return 130 }
+        // Test sets that end differently make a partial result.
         let code = codes.count == 1 ? codes.first ?? 0 : 2
         let isIncomplete = !hasWholePaper || lacksNamedMetric
         return code == 0 && isIncomplete ? 2 : code

@@ -32,6 +32,7 @@ package struct UnusedFiles {
     package private(set) var experiments: [Int64] = []
     private let root: SweepFolder
     private let storePath: String
+    /// The results folder if the database lies in another one, and otherwise nil.
     private let results: String?
 
     /// Finds the unused files. Nothing is removed yet.
@@ -52,6 +53,7 @@ package struct UnusedFiles {
         let store = try Store(path: storePath, access: .readOnly)
         defer { try? store.close() }
 
+        // An experiment records its folder relative to the database, so `.` is the database's own.
         let others = try store.experiments().compactMap(\.folder).uniqued().filter { $0 != "." }
         if results == nil, !others.isEmpty {
             notes.append(
@@ -122,6 +124,7 @@ package struct UnusedFiles {
     private mutating func addVideos(_ videos: [Store.OwnVideo], of store: Store) throws {
         let unused = intactPaths(videos, in: root)
         experiments = try store.experiments(withVideosAt: unused, in: results)
+        // There is one item for each variant's folder, which is the first two parts of a path: `videos/NAME`.
         for group in unused.grouped(by: { $0.split(separator: "/").prefix(2) }) {
             let folder = group[0].split(separator: "/").prefix(2).joined(separator: "/")
             items.append(
@@ -147,6 +150,8 @@ package struct UnusedFiles {
         }
     }
 
+    /// Adds the folders of shards whose results are all in `store`. A shard stays if it has a used video that is missing or
+    /// changed in the results folder.
     private mutating func addShards(mergedInto store: Store, used: [Store.OwnVideo]) throws {
         let folders = root.shardFolders.map(SweepFolder.init).filter { $0.lastSaved != nil }
         guard !folders.isEmpty else { return }
