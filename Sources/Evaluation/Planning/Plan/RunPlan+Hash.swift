@@ -50,6 +50,8 @@ extension RunPlan.Hashed {
         input.cuts = usedCuts?.id
         input.imageWindows = imageWindows
 
+        // The errors of distribution metrics depend on the order of the videos. Such a dataset's videos are sorted by name, as a
+        // folder's are, so its run must not continue a stored one that kept the dataset's own order.
         let hasSetMetrics = metrics.contains { $0.describesSets == true }
         if isDatasetLikeFolder && hasSetMetrics { input.sortsSets = true }
         return SHA256.hex(of: try CanonicalJSON.text(input).utf8)
@@ -68,10 +70,12 @@ extension RunPlan.Hashed {
         return conditions
     }
 
-    /// Returns the factors, other than components, of the planned comparisons that a stopping rule waits for.
+    /// Returns the names of the varied settings whose planned comparisons a stopping rule waits for. Components, which an
+    /// ablation switches off, are left out.
     ///
-    /// A stored rule may instead wait for all pairs of levels, which are more than the planned comparisons. It gets no factors
-    /// here, so the two kinds of rule give different hashes.
+    /// For `--vary steps=10,25,50`, two comparisons are planned (`Design.steps`), and the result is
+    /// `["steps"]`. A stored rule may instead wait for all three pairs. It is recognised by having more pairs than were planned,
+    /// and gets an empty list, so that the two kinds of rule give different hashes.
     private func factors(awaitedBy stopping: StoppingRule) -> [String] {
         let awaited = Set(stopping.pairs.map { [$0.variant, $0.baseline] })
         let steps = Design(variants).steps
@@ -86,5 +90,7 @@ extension RunPlan.Hashed {
     }
 
     /// Whether the test set is a dataset without published reference clips. It then gets the same numbers as its folder would.
+    ///
+    /// Only such a dataset has rules for cutting its own clips (`cuts`) without counts of the user's files (`files`).
     package var isDatasetLikeFolder: Bool { !testSet.areUserFiles && cuts != nil && files == nil }
 }

@@ -38,6 +38,7 @@ package struct EarlierWork {
             // The files are copied first, because a database must not name videos that are not there.
             let source = VideoDirectory(inResults: path.parentFolder)
             let files = source.files(of: newVideos.map(\.row.file.path).sorted())
+            // A file whose name is taken by another video gets a new name, which the copied row has to be told.
             let renamed = try source.placeFiles(files, in: videos, linking: true)
             try store.copy(.videos(found.values.map(\.row)), from: path)
             try store.record(renamed)
@@ -65,7 +66,8 @@ package struct EarlierWork {
             }
             found[VideoAddress(video)] = Video(video: video, row: .init(video: video.id, file: file))
         }
-        // Samples that differ only in what generators do not read have other rows, but the same videos.
+        // The lookup above needs the very same sample. If only something that generators do not read has changed, such as its
+        // category, the other store has the video under another sample's row. It is found by the generator's inputs instead.
         let inputs = PlannedInputs(resolved)
         for videos in wanted.filter({ found[VideoAddress($0)] == nil }).grouped(by: \.variantIndex)
         where resolved.plan.variants[videos[0].variantIndex].kind != .imported {
@@ -80,7 +82,10 @@ package struct EarlierWork {
         return found
     }
 
-    /// Returns the cache keys of the features and findings of the videos, and of this part's reference videos.
+    /// Returns the keys under which features and findings are cached for the videos, and for this part's reference videos.
+    ///
+    /// A key is the hash of what a network has read: a video file, that file with the user's frame options, an input image or
+    /// a prompt. A feature whose key is missing here is not copied, and is computed again when a metric needs it.
     func contents(of videos: [Video]) -> Set<String> {
         let inputs = PlannedInputs(resolved)
         var contents = videos.flatMap { video -> [String] in

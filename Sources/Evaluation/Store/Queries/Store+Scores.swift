@@ -28,6 +28,9 @@ package struct ScoredVideo: Sendable {
 /// A *score* is one metric's value for one video, and its *parts* are the numbers behind it, such as per-frame values. A *set
 /// value* (`SetScore`) is the value of a distribution metric, such as FVD, for all videos of a variant. A *feature* is
 /// the output of a network, its *extractor*, for one file. An *engine* is the version of the code and kernels behind a value.
+///
+/// A score is stored once, in the table `score`, and runs share it. A run *shows* a score if a row of `run_score` links them.
+/// Videos with equal contents share a score too, so that row may name another video than the score's own row does.
 extension Store {
     /// The hashes of the videos that have a score in a metric.
     ///
@@ -45,6 +48,8 @@ extension Store {
         try write { database in
             var video = video
             if let file = result.file {
+                // The file was read for the first time. A run that has ended keeps the video's old row, so the id may change here.
+                // The claim was taken under the old id, and is released under that.
                 video = try Self.renew(video, for: origin.run, in: database)
                 try Self.update(video, file: file, Origin(run: origin.run), in: database)
             }
@@ -114,6 +119,8 @@ extension Store {
         """
 
     /// Returns, for each video, the `MetricInfo.column` of the metrics that are finished or skipped in any run.
+    ///
+    /// The first half of the query finds a video's own scores, and the second those that it shares with an equal video.
     package func settledMetrics(videos: [Int64]) throws -> [Int64: Set<String>] {
         try fetch(
             """

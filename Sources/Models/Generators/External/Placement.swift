@@ -30,6 +30,7 @@ extension SourceTree {
 
     func placement(ofScriptIn record: ProgramRecord) -> Placement {
         guard let recorded = record.script else { return .same }
+        // The script may be at its recorded path, or where that path leads now that the project has moved with its results.
         let places = record.movedScripts.union([OptionFiles.full(recorded)])
         if places.contains(where: isScript) { return .same }
         return places.contains { PathKind(at: $0) != nil } ? .other : .moved
@@ -47,9 +48,12 @@ extension SourceTree {
     /// - Parameter values: the record's entries for one option. A record of an earlier version has none.
     private func placement(ofOption values: [SourceFile]) -> Placement {
         guard let value = values.first, !values.contains(where: isAtSamePlace) else { return .same }
-        let places = [value.fullPath, fullPath(of: value.path)]
-        // A folder has no hash.
-        if value.isAbsent { return places.contains { PathKind(at: $0) != nil } ? .other : .moved }
+        let recordedPath = value.fullPath
+        let pathInPresentProject = fullPath(of: value.path)
+        let places = [recordedPath, pathInPresentProject]
+        // A folder has no hash, so it is recorded like an absent file.
+        let isFolder = value.isAbsent
+        if isFolder { return places.contains { PathKind(at: $0) != nil } ? .other : .moved }
         // Training may have written the next checkpoint to the old path.
         let recordedHashes = values.map(\.sha256)
         return places.map(Self.hash).contains(where: recordedHashes.contains) ? .other : .fileMoved

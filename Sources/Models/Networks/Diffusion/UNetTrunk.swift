@@ -182,8 +182,10 @@ struct UNetTrunk: Sendable {
         let all = inputs + [pass.text.prompts, pass.activatedEmbedding]
         return try graph(all, variant: variant, comparison: comparison(of: pass, addedEmbedding)) { given in
             var pass = pass
-            // What was prepared from the prompts can be reused only on the CPU, and not in a check, which brings other prompts.
-            if isOnDevice || given[promptsIndex].pointer != pass.text.prompts.pointer {
+            // This closure runs the forward on the CPU, records it for a device, or computes the CPU's side of a check. What was
+            // prepared from the prompts can be reused only in the first case, where `given` has the caller's own tensor.
+            let hasOtherPrompts = !isOnDevice && given[promptsIndex].pointer != pass.text.prompts.pointer
+            if isOnDevice || hasOtherPrompts {
                 pass.text = prepare(text: given[promptsIndex])
             }
             pass.activatedEmbedding = given[embeddingIndex]
@@ -203,10 +205,12 @@ struct UNetTrunk: Sendable {
         func last(_ count: Int, of tensor: Tensor) -> Tensor {
             tensor[max(0, tensor.shape[0] - count)..<tensor.shape[0]]
         }
+        let lastVideo = pass.text.batch - 1
         var comparison = CPUComparison(
-            from: pass.text.batch - 1,
+            from: lastVideo,
             inputs: { given in
-                given.dropLast().map { last(1, of: $0) } + [last(pass.frames, of: given[given.count - 1])]
+                let embedding = given[given.count - 1]
+                return given.dropLast().map { last(1, of: $0) } + [last(pass.frames, of: embedding)]
             })
         comparison.limit = Self.largestDifference
         comparison.probe = { given in
