@@ -107,6 +107,8 @@ struct TestSetRegistryTests {
         let hash = "de37a5f9386b99703affab62daa49aa602f93f8a6126210a3c091dbdc6a95972"
         #expect(try FolderTestSet(definition: definition, path: folder.path).hash == hash)
         definition.metrics.removeLast()
+        #expect(try FolderTestSet(definition: definition, path: folder.path).hash == hash)
+        definition.version = "2"
         #expect(try FolderTestSet(definition: definition, path: folder.path).hash != hash)
     }
 

@@ -61,6 +61,8 @@ struct MessageOptionTests {
         "for photographs": generating,
         "--shard: expected": ["sweep"],
         "; skip such files with": ["score"],
+        // `compare` advises to score again.
+        "computed in … here and … there": evaluating,
         // Other commands print these without the option.
         "add prompts with": ["score"],
         "add images with": ["score"],
