@@ -101,7 +101,10 @@ extension EvaluationDriver {
     func asIfDownloaded(_ draft: Draft, _ request: RunConfiguration, _ resolver: PlanResolver) throws
         -> ResolvedPlan
     {
-        guard !draft.downloads.metrics.isEmpty, mayDownload else { return draft.resolved }
+        // An offline command runs without its missing networks, so they take no time. Without its generator it cannot run at
+        // all, so that estimate is for the day when all weights are there.
+        let awaitsWeights = mayDownload || draft.hasStandInGenerator
+        guard !draft.downloads.metrics.isEmpty, awaitsWeights else { return draft.resolved }
         var resolver = resolver
         resolver.hasStandInGenerators = draft.hasStandInGenerator
         return try self.plan.resolve(withStandIns(request), with: resolver)
