@@ -56,11 +56,9 @@ def check_page(page: pathlib.Path, width: int, height: int) -> None:
     faults = driver.find_element(By.XPATH, "//*[strong[starts-with(., 'Events in 2 of 3 videos')]]")
     assert "b (freeze in frames 9–15), c (cut at frame 11)" in faults.text, faults.text
     assert driver.execute_script("return document.documentElement.scrollWidth <= innerWidth"), "the page fits the screen"
-    notice = driver.find_element(By.XPATH, "//li[strong[starts-with(., '2 of 6 videos have a')]]")
-    assert notice.rect["y"] + notice.rect["height"] < height, "the events are on the first screen"
-    strips = driver.find_elements(By.CSS_SELECTOR, "figure.strip img")
-    assert len(strips) == 2
-    assert all(strip.rect["x"] + strip.rect["width"] <= width for strip in strips), "the worst frames fit the screen"
+    row = driver.find_element(By.XPATH, "//tr[*[starts-with(., 'Videos with a freeze')]]")
+    assert [cell.text for cell in row.find_elements(By.XPATH, "*")][1:] == ["2 of 3", "0 of 3"], row.text
+    assert row.rect["y"] + row.rect["height"] < height, "the events are on the first screen"
 
     choose(driver, "order", "loss")
     assert samples(driver) == ["c", "a", "b"], samples(driver)
