@@ -138,6 +138,35 @@ struct CommonProtocolTests {
         #expect(output.joined(separator: " ").contains(#/“a” and “b” .*32×32 and 48×48.*24 and 8 fps/#))
     }
 
+    @Test func untestedPairsAreCountedInEachMetric() throws {
+        let footage = try Footage()
+        try footage.write("a", .init())
+        try footage.write("b", .init(rate: 16, bars: 8))
+        try footage.write("c", .init(rate: 24, flicker: 12))
+        let command = "score a b c --metrics flicker,subject_consistency --weights demo"
+        let untested = try #require(footage.results(command).comparisons).filter { $0.verdict == withheld }
+        #expect(untested.count { $0.metric == "temporal_flickering" } == 2)
+        #expect(untested.count { $0.metric == "subject_consistency" } == 3)
+        let output = try footage.project.run(line: command).output.split(whereSeparator: \.isWhitespace)
+        #expect(
+            output.joined(separator: " ").contains(#/ 2 [a-z ]*in temporal flickering.* 3 [a-z ]*in subject/#)
+        )
+    }
+
+    @Test func theGateNeedsTheSameRivalsInBothExperiments() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 24))
+        try footage.write("b", .init(rate: 12))
+        try footage.write("c", .init(rate: 8))
+        let gate = "compare new old --fail-if-worse --system a --baseline a".components(separatedBy: " ")
+        try footage.results("score a b c --metrics flicker \(common) --out old")
+        try footage.results("\(score) \(common) --out new")
+        let advice = try footage.project.run(gate, status: 4).output.split(whereSeparator: \.isWhitespace)
+        #expect(advice.joined(separator: " ").contains("the same models"))
+        try footage.results("score a b c --metrics flicker \(common) --out new")
+        try footage.project.run(gate, status: 0)
+    }
+
     @Test(arguments: ["", " --dry-run"]) func rivalsWithBarsAreNotToldToCropEachVideo(option: String) throws {
         let footage = try Footage()
         try footage.write("a", .init(bars: 4))

@@ -73,12 +73,25 @@ extension [Doubt.Entry] {
         if pairs.isEmpty { return cause + "." + (advice.isEmpty ? "" : " \(advice.withCapital).") }
         if testable.isEmpty { return cause + "." }
         if pairs[0].doubt.outcome == .allowed { return "\(cause), but were tested on request in \(metrics)." }
-        let count = Set(pairs.map { Set($0.variants) }).count
-        let subject = count == 1 ? "1 pair" : "\(count) pairs"
-        let isNot = count == 1 ? "is not" : "are not"
-        let verb = audience == .forecast ? "may not be" : isNot
-        return "\(cause), so \(subject) \(verb) tested in \(metrics)."
+        return "\(cause), so \(pairs.untestedPairs(for: audience))."
             + (advice.isEmpty ? "" : " To get a verdict, \(advice).")
+    }
+
+    /// Counts the pairs in each metric, because a pair may keep its verdict in some: `3 pairs are not tested in FVD, and 2 in
+    /// temporal flickering`.
+    private func untestedPairs(for audience: Doubt.Audience) -> String {
+        let counts = grouped(by: \.metric?.id).map { entries in
+            (metric: entries[0].metric, pairs: Set(entries.map { Set($0.variants) }).count)
+        }
+        let clauses = counts.grouped(by: \.pairs).enumerated().map { position, withEqualCount in
+            let count = withEqualCount[0].pairs
+            let metrics = Phrase.names(withEqualCount.compactMap(\.metric))
+            guard position == 0 else { return "\(count) in \(metrics)" }
+            let isNot = count == 1 ? "is not" : "are not"
+            let verb = audience == .forecast ? "may not be" : isNot
+            return "\(CountText.text(count, "pair")) \(verb) tested in \(metrics)"
+        }
+        return clauses.joined(separator: ", and ")
     }
 
     private static func list(_ names: [String]) -> String {

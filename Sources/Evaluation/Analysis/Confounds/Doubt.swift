@@ -49,6 +49,8 @@ package struct Doubt: Sendable, Hashable {
         remedy =
             switch kind {
             case _ where kind.isFormat: "score the models together with --protocol common"
+            case .frames where values.contains(where: { $0.contains(FrameReduction.option) }):
+                "score the same models with the same options in both experiments, because the common format depends on all of them"
             case .defect: found?.remedy
             case .compression: Self.remedy(forCompression: difference, of: suspect, other: other)
             case .resampling: "accept the difference with --allow resampling"
