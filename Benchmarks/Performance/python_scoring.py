@@ -7,7 +7,6 @@ optical flow, and RAFT upsamples only its last iteration. OpenVINO runs ONNX fil
 
 import argparse
 import json
-import math
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
@@ -141,15 +140,6 @@ def for_clip(frames: Tensor, *, antialias: bool) -> Tensor:
     return dimensions.normalized(dimensions.centre_crop(pixels, 224), dimensions.CLIP_MEAN, dimensions.CLIP_DEVIATION)
 
 
-def for_i3d(frames: Tensor) -> Tensor:
-    """TATS rounds the long side up, and the crop's offset down."""
-    short_side = min(frames.shape[2:])
-    height, width = (math.ceil(224 * side / short_side) for side in frames.shape[2:])
-    top = (height - 224) // 2
-    left = (width - 224) // 2
-    return F.interpolate(frames, (height, width), mode="bilinear")[:, :, top : top + 224, left : left + 224]
-
-
 def smoothness(frames: Tensor, run: Call) -> float:
     even = frames[::2] / 255
     errors = []
@@ -181,8 +171,9 @@ def tokenizer() -> Any:
 
 
 def features_of_video(frames: Tensor, run: Call) -> dict[str, Tensor]:
+    for_i3d = F.interpolate(frames, (224, 224), mode="bilinear")
     return {
-        "fvd@i3d-tats": run("i3d", 2 * for_i3d(frames).transpose(0, 1)[None] / 255 - 1),
+        "fvd@i3d-tats": run("i3d", 2 * for_i3d.transpose(0, 1)[None] / 255 - 1),
         "fid@inception-2015": run("inception", F.interpolate(frames, (299, 299), mode="bilinear") / 128 - 1),
     }
 
