@@ -51,6 +51,12 @@ package struct Accelerator: GraphRunner, ByteGraphRunner {
         return free > 0 ? free : nil
     }
 
+    package var totalMemory: Int? {
+        guard case .cuda(let index) = target else { return nil }
+        let total = Int(ox_gpu_total_memory(Int32(index)))
+        return total > 0 ? total : nil
+    }
+
     package func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {
         try open()
         return try Session(graph, on: self, isHalf: precision == .float16)

@@ -231,10 +231,19 @@ static int choose_gpu(int index) {
     return choose && choose(index) == 0;
 }
 
-size_t ox_gpu_free_memory(int index) {
+static _Bool measure_gpu_memory(int index, size_t *unused, size_t *total) {
     int (*memory)(size_t *, size_t *) = (int (*)(size_t *, size_t *))dlsym(RTLD_DEFAULT, "cudaMemGetInfo");
+    return memory && choose_gpu(index) && memory(unused, total) == 0;
+}
+
+size_t ox_gpu_free_memory(int index) {
     size_t unused = 0, total = 0;
-    return memory && choose_gpu(index) && memory(&unused, &total) == 0 ? unused : 0;
+    return measure_gpu_memory(index, &unused, &total) ? unused : 0;
+}
+
+size_t ox_gpu_total_memory(int index) {
+    size_t unused = 0, total = 0;
+    return measure_gpu_memory(index, &unused, &total) ? total : 0;
 }
 
 /// CUDA keeps a thread's last error, and the provider would take it for one of its next kernel.

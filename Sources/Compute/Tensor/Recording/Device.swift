@@ -38,9 +38,16 @@ package protocol GraphRunner: Sendable {
     /// Free device memory in bytes; nil if the device computes in main memory.
     var freeMemory: Int? { get }
 
+    /// All memory of the device in bytes; nil if it computes in main memory.
+    var totalMemory: Int? { get }
+
     /// - Parameter precision: precision on the device. Inputs and outputs are always Float32.
     /// - Throws: an error that names what the device refused.
     func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph
+}
+
+extension GraphRunner {
+    package var totalMemory: Int? { nil }
 }
 
 /// A network that is ready to run on a device.

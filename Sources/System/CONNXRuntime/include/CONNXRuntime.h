@@ -64,6 +64,8 @@ int ox_gpu_driver_version(void);
 ox_gpu ox_gpu_describe(int index);
 /// Bytes; 0 if unknown. This gives the process a context on the GPU, which an exclusive GPU grants to one process only.
 size_t ox_gpu_free_memory(int index);
+/// The same for all memory of the GPU.
+size_t ox_gpu_total_memory(int index);
 /// Memory on a GPU; NULL if there is too little.
 void *ox_gpu_allocate(int index, size_t bytes);
 void ox_gpu_release(int index, void *block);
