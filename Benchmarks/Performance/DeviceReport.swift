@@ -198,6 +198,7 @@ private final class MeasuredRunner: GraphRunner {
     var isFused: Bool { base.isFused }
     var details: String? { base.details }
     var freeMemory: Int? { base.freeMemory }
+    var totalMemory: Int? { base.totalMemory }
     func open() throws { try base.open() }
 
     func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {

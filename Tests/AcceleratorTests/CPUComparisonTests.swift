@@ -51,7 +51,9 @@ import Testing
     /// These take bytes, decode texts, or keep their results on the device.
     @Test(arguments: [FeatureKey.raftFlow8, .amtMidpoints, .gritObjects, .tag2textEarlyCaptions])
     func soAreTheGraphsAroundThem(_ key: FeatureKey) throws {
-        try expectOnlyCorruptionIsFound { _ = try DeviceScoring().features([key], frames: 3) }
+        // Flow is checked with a full batch, which a shorter video would not use.
+        let frames = key == .raftFlow8 ? 7 : 3
+        try expectOnlyCorruptionIsFound { _ = try DeviceScoring().features([key], frames: frames) }
     }
 
     /// RAFT's results for black frames depend on rounding.

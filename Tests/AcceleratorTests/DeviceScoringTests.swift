@@ -52,7 +52,8 @@ struct DeviceScoring {
     @Test func videosOfOtherLengthsNeedNoFurtherGraphs() throws {
         let recorder = Recorder()
         try Compute.$current.withValue(Compute(device: Device(name: "recorder", runner: recorder))) {
-            _ = try scoring.features(DeviceScoring.keys, frames: 3)
+            // These need the short and the full size of calls.
+            for frames in [3, 11] { _ = try scoring.features(DeviceScoring.keys, frames: frames) }
             let recorded = recorder.operations.withLock(\.count)
             for frames in [6, 17] { _ = try scoring.features(DeviceScoring.keys, frames: frames) }
             #expect(recorder.operations.withLock(\.count) == recorded)

@@ -15,15 +15,12 @@ extension ExtractorRegistration {
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try AMT.load(config, from: weights)
-        let graph = weights.network(named: AMT.name).owningGraphs {
-            DeviceGraph(capacity: DeviceGraph.frameSizes)
-        }
-        // The memory in addition to the correlation maps, measured up to 3840×2160.
-        let bytesPerPixel = 800
+        let graph = weights.network(named: AMT.name).owningGraphs { DeviceGraph() }
         return NetworkFeatures(memory: { clip in
             let pixels = clip.width * clip.height
             let pairs = MidpointAccumulator.pairs(ofPixels: pixels)
-            return pairs * pixels * bytesPerPixel + AMT.correlationBytes(pairs: pairs, pixels: pixels)
+            return pairs * pixels * MidpointAccumulator.bytesPerPixel
+                + AMT.correlationBytes(pairs: pairs, pixels: pixels)
         }) { _, _ in
             MidpointAccumulator(network, graph, onForward)
         }
@@ -31,8 +28,10 @@ extension ExtractorRegistration {
 }
 
 /// Interpolates frame 1 from frames 0 and 2, frame 3 from frames 2 and 4, and so on, and keeps the mean absolute error of
-/// each. A *pair* is the two even frames of one interpolation. Pairs go through the network in small batches.
+/// each. A *pair* is the two even frames of one interpolation. Pairs go through the network in batches.
 private final class MidpointAccumulator: FeatureAccumulator {
+    private typealias Triple = (first: RGBImage, middle: RGBImage, second: RGBImage)
+
     private let network: AMT
     /// The graph that maps the pixels of three frames to the error of the interpolation.
     private let graph: DeviceGraph
@@ -41,7 +40,7 @@ private final class MidpointAccumulator: FeatureAccumulator {
     private var seen = 0
     private var even: RGBImage?
     private var odd: RGBImage?
-    private var waiting: [(first: RGBImage, middle: RGBImage, second: RGBImage)] = []
+    private var waiting: [Triple] = []
     private var errors: [Float] = []
 
     /// - Parameter onForward: called with the number of pairs of every forward.
@@ -51,8 +50,17 @@ private final class MidpointAccumulator: FeatureAccumulator {
         self.graph = graph
     }
 
-    /// Pairs of one forward: fewer where frames are large.
+    /// The memory in addition to the correlation maps, measured up to 3840×2160.
+    static let bytesPerPixel = 800
+
+    /// Pairs of one forward on the CPU: fewer where frames are large.
     static func pairs(ofPixels pixels: Int) -> Int { max(1, min(4, (1 << 19) / pixels)) }
+
+    /// A device keeps the correlations in both directions. A video of 16 frames has 7 pairs, so larger batches would be padding.
+    static func deviceBatch(pixels: Int) -> DeviceBatch {
+        let correlations = 2 * CorrelationPyramid.bytesPerPair(cells: pixels / 64)
+        return DeviceBatch(bytesPerEntry: pixels * bytesPerPixel + correlations, largest: 8)
+    }
 
     func append(_ frames: [RGBImage]) throws {
         for frame in frames {
@@ -64,7 +72,11 @@ private final class MidpointAccumulator: FeatureAccumulator {
             }
             if let even, let odd { waiting.append((even, odd, frame)) }
             even = frame
-            if waiting.count == Self.pairs(ofPixels: frame.width * frame.height) { try flush() }
+            let pixels = frame.width * frame.height
+            let full =
+                DeviceGraph.isActive
+                ? graph.size(of: Self.deviceBatch(pixels: pixels)) : Self.pairs(ofPixels: pixels)
+            if waiting.count >= full { try flush() }
         }
     }
 
@@ -83,13 +95,23 @@ private final class MidpointAccumulator: FeatureAccumulator {
                 expected: "padded sides of at least \(network.config.smallestSide) pixels for AMT-S",
                 found: "\(width)×\(height)")
         }
-        // A GPU compiles a graph for each batch size, so a smaller last batch is padded with copies of its first pair.
-        let fillers = DeviceGraph.isActive ? Self.pairs(ofPixels: width * height) - waiting.count : 0
-        let batch = waiting + Array(repeating: waiting[0], count: fillers)
+        try graph.forEachCall(of: waiting.count, batch: Self.deviceBatch(pixels: width * height)) {
+            entries, size in
+            errors += try interpolationErrors(of: Array(waiting[entries]), paddedTo: size, padding)
+        }
+        waiting.removeAll()
+    }
+
+    /// Runs the graph once.
+    private func interpolationErrors(of triples: [Triple], paddedTo size: Int, _ padding: Padding2D) throws
+        -> [Float]
+    {
+        let width = triples[0].first.width
+        let batch = triples.padded(toEntries: size)
         let inputs = [batch.map(\.first), batch.map(\.second), batch.map(\.middle)].map(\.graphInput)
         // This sets the tolerance for checking a GPU's results against the CPU's. The errors of a static video are almost
         // zero, so a relative difference is measured against at least one pixel level (1 of 255) for each value of a row.
-        let comparison = CPUComparison(lastOf: waiting.count) { outputs in
+        let comparison = CPUComparison(lastOf: triples.count) { outputs in
             [.init(device: outputs[0].device, cpu: outputs[0].cpu, leastScale: Double(3 * width))]
         }
         let rowErrors = try graph(inputs, comparison: comparison) { frames in
@@ -98,7 +120,6 @@ private final class MidpointAccumulator: FeatureAccumulator {
             return [interpolated.byteDifferences(to: frames[2])]
         }[0]
         // Stand-ins for a GPU return numbers of any sign, and should still get a valid score.
-        errors += waiting.indices.map { Float(abs(rowErrors.entry($0).mean) / Double(3 * width)) }
-        waiting.removeAll()
+        return triples.indices.map { Float(abs(rowErrors.entry($0).mean) / Double(3 * width)) }
     }
 }

@@ -24,12 +24,11 @@ extension ExtractorRegistration {
     ) { config, weights, _, onForward in
         let network = try RAFT.load(config, from: weights)
         let graphs = weights.network(named: RAFT.name).owningGraphs { FlowGraphs() }
-        // The memory in addition to the correlation maps, measured at 1280×720.
-        let bytesPerPixel = 800
         return NetworkFeatures(memory: { clip in
             let (width, height) = config.size(width: clip.width, height: clip.height)
             let places = width * height / config.downsampling / config.downsampling
-            return width * height * bytesPerPixel + CorrelationPyramid.mapBytes(pairs: 1, places: places)
+            return width * height * RAFTConfig.bytesPerPixel
+                + CorrelationPyramid.mapBytes(pairs: 1, places: places)
         }) { keys, clip in
             FlowAccumulator(keys, of: clip, network, graphs, onForward)
         }
@@ -56,7 +55,28 @@ extension ExtractorRegistration {
     }
 }
 
+extension CorrelationPyramid {
+    /// Every cell of one frame is correlated with every cell of the other, at 4 bytes each. The coarser levels add a third.
+    static func bytesPerPair(cells: Int) -> Int { cells * cells * 16 / 3 }
+}
+
 extension RAFTConfig {
+    /// The memory in addition to the correlation maps, measured at 1280×720.
+    fileprivate static let bytesPerPixel = 800
+
+    /// The bytes of all correlations of one pair of frames.
+    fileprivate func correlationBytes(width: Int, height: Int) -> Int {
+        let columns = (width + downsampling - 1) / downsampling
+        let rows = (height + downsampling - 1) / downsampling
+        return CorrelationPyramid.bytesPerPair(cells: columns * rows)
+    }
+
+    fileprivate func deviceBatch(width: Int, height: Int) -> DeviceBatch {
+        DeviceBatch(
+            bytesPerEntry: width * height * Self.bytesPerPixel
+                + correlationBytes(width: width, height: height))
+    }
+
     /// The size at which frames are compared. Their shorter side stays large enough for the network.
     fileprivate func size(width: Int, height: Int) -> (width: Int, height: Int) {
         let (long, short) = (Double(max(width, height)), Double(min(width, height)))
@@ -72,7 +92,8 @@ extension RAFTConfig {
 /// - The features that detect static videos use all consecutive frames, and then the first and the last frame.
 ///
 /// A feature that is only the beginning of a larger one (`FeatureKey.whole`) stops as soon as its pairs decide whether the
-/// video moves. Each frame is encoded once for every sequence that it is part of.
+/// video moves. A device stops only between batches, but its features end with the same pair. Each frame is encoded once for
+/// every sequence that it is part of.
 private final class FlowAccumulator: FeatureAccumulator {
     private let network: RAFT
     private let graphs: FlowGraphs
@@ -111,11 +132,9 @@ private final class FlowAccumulator: FeatureAccumulator {
     private func step(of key: FeatureKey) -> Int { isThinned(key) ? interval : 1 }
 
     /// Returns the least number of pairs that a feature still needs in a video of `frames` frames, or `.max` if it needs all.
-    private func pairsStillNeeded(of key: FeatureKey, frames: Int?) -> Int {
+    private func pairsStillNeeded(of key: FeatureKey, after pairs: [FlowStatistics], frames: Int?) -> Int {
         guard key.whole != nil, let frames else { return .max }
-        guard let (width, height) = size.size, let pairs = sequences[step(of: key)]?.statistics else {
-            return 0
-        }
+        guard let (width, height) = size.size else { return 0 }
         guard isThinned(key) else {
             return StaticTemporalFlickering.Limits(frames: frames, width: width, height: height)
                 .openPairs(after: pairs.map { Double($0.top2 * scale) })
@@ -126,6 +145,21 @@ private final class FlowAccumulator: FeatureAccumulator {
             threshold: DynamicDegree.threshold(width: width, height: height))
     }
 
+    /// The same for all features that compare frames at a distance of `step`, in a video of the declared length.
+    private func pairsStillNeeded(atStep step: Int, after pairs: [FlowStatistics]) -> Int {
+        let sharingKeys = keys.filter { self.step(of: $0) == step }
+        return sharingKeys.map { pairsStillNeeded(of: $0, after: pairs, frames: declaredFrames) }.max() ?? 0
+    }
+
+    /// The pairs of a sequence, without those that a batch has computed after all features were decided.
+    private func neededPairs(atStep step: Int) -> [FlowStatistics] {
+        var pairs = sequences[step]?.statistics ?? []
+        while !pairs.isEmpty, pairsStillNeeded(atStep: step, after: pairs.dropLast()) == 0 {
+            pairs.removeLast()
+        }
+        return pairs
+    }
+
     func append(_ frames: [RGBImage]) throws {
         for frame in frames {
             try size.check(frame)
@@ -133,12 +167,8 @@ private final class FlowAccumulator: FeatureAccumulator {
             last = frame
             lazy var resizedFrame = resized(frame)
             for (step, sequence) in sequences where framesRead % step == 0 {
-                let neededByFeature = keys.filter { self.step(of: $0) == step }.map {
-                    pairsStillNeeded(of: $0, frames: declaredFrames)
-                }
-                if let wanted = neededByFeature.max(), wanted > 0 {
-                    try sequence.append(resizedFrame, wanted: wanted)
-                }
+                let wanted = pairsStillNeeded(atStep: step, after: sequence.statistics)
+                if wanted > 0 { try sequence.append(resizedFrame, wanted: wanted) }
             }
             framesRead += 1
         }
@@ -148,8 +178,8 @@ private final class FlowAccumulator: FeatureAccumulator {
     func finish() throws -> [FeatureKey: Tensor] {
         for sequence in sequences.values { try sequence.flush() }
         return try keys.reduce(into: [:]) { features, key in
-            let pairs = sequences[step(of: key)]?.statistics ?? []
-            let isDecided = pairsStillNeeded(of: key, frames: framesRead) == 0
+            let pairs = neededPairs(atStep: step(of: key))
+            let isDecided = pairsStillNeeded(of: key, after: pairs, frames: framesRead) == 0
             guard isDecided || pairs.count >= DynamicDegree.thinned(framesRead, interval: step(of: key)) - 1
             else {
                 throw UnexpectedFrameCount(announced: declaredFrames, found: framesRead)
@@ -182,20 +212,20 @@ private final class FlowAccumulator: FeatureAccumulator {
 }
 
 /// The graphs that compute flow on a device, from the pixels of frames to statistics. Features stay on the device between
-/// pairs.
+/// batches.
 private final class FlowGraphs: Sendable {
-    let firstFrame = DeviceGraph(capacity: DeviceGraph.frameSizes)
-    let nextFrames = DeviceGraph(capacity: DeviceGraph.frameSizes)
+    let firstFrame = DeviceGraph()
+    let nextFrames = DeviceGraph()
     private let lastChecker = Mutex(WeakChecker())
 
     private struct WeakChecker {
         weak var checker: (any AnyObject & Sendable)?
     }
 
-    /// Runs one artificial pair, a moving texture of the video's size, once for each checker. A *checker* verifies a GPU's
+    /// Runs one artificial batch, a moving texture of the video's size, once for each checker. A *checker* verifies a GPU's
     /// first results against the CPU's.
     ///
-    /// The video's own first pair would be a poor test, because it may have no true flow. For black frames, noise or a scene
+    /// The video's own first pairs would be a poor test, because they may have no true flow. For black frames, noise or a scene
     /// cut, TF32's rounding alone changed the results by up to 36 %.
     func checkDevice(_ network: RAFT, like frame: RGBImage) throws {
         guard DeviceGraph.isActive,
@@ -203,9 +233,14 @@ private final class FlowGraphs: Sendable {
         else { return }
         try lastChecker.withLock { last in
             guard last.checker !== checker else { return }
-            let pair = FlowSequence(network, self) { _ in }
-            try pair.begin(with: Self.texture(like: frame, shift: 0))
-            try pair.append(Self.texture(like: frame, shift: 3))
+            // Neighbouring pairs move differently, so that a mix-up of entries shows.
+            let textures = [0, 3, 1, 5].map { Self.texture(like: frame, shift: $0) }
+            let pairs = nextFrames.size(
+                of: network.config.deviceBatch(width: frame.width, height: frame.height))
+            let sequence = FlowSequence(network, self) { _ in }
+            try sequence.begin(with: textures[0])
+            for index in 1...pairs { try sequence.append(textures[index % textures.count]) }
+            try sequence.flush()
             last.checker = checker
         }
     }
@@ -230,7 +265,7 @@ private final class FlowGraphs: Sendable {
 
 /// Computes the flow statistics of each consecutive pair in a sequence of frames, encoding each frame once.
 private final class FlowSequence {
-    /// Bytes of correlations that are held at once.
+    /// Bytes of correlations that the CPU holds at once.
     private static let correlationBytes = 64 << 20
 
     private let network: RAFT
@@ -248,8 +283,8 @@ private final class FlowSequence {
         self.onForward = onForward
     }
 
-    /// - Parameter wanted: the number of pairs after which the caller checks again whether it needs more.
-    func append(_ frame: RGBImage, wanted: Int? = nil) throws {
+    /// - Parameter wanted: the number of pairs after which the caller may need no more. A device fills its batch anyway.
+    func append(_ frame: RGBImage, wanted: Int = .max) throws {
         let least = network.config.smallestSide
         let unit = network.config.downsampling
         // Padding to a multiple of n raises a side of least - (n - 1) pixels to the minimum.
@@ -263,14 +298,17 @@ private final class FlowSequence {
             return try begin(with: frame)
         }
         waiting.append(frame)
-        // RAFT correlates every cell of one frame with every cell of the other, at 4 bytes each. The coarser levels of its
-        // pyramid add a third.
-        let cells = ((frame.width + unit - 1) / unit) * ((frame.height + unit - 1) / unit)
-        let bytesPerPair = cells * cells * 16 / 3
-        let pairsThatFit = max(1, min(8, Self.correlationBytes / bytesPerPair))
-        // A device prepares the network anew for every size of a batch, which takes longer than many pairs.
-        let batch = DeviceGraph.isActive ? 1 : pairsThatFit
-        if waiting.count == batch || waiting.count == wanted { try flush() }
+        if waiting.count >= pairsToGather(like: frame, wanted: wanted) { try flush() }
+    }
+
+    private func pairsToGather(like frame: RGBImage, wanted: Int) -> Int {
+        let config = network.config
+        if DeviceGraph.isActive {
+            return graphs.nextFrames.size(of: config.deviceBatch(width: frame.width, height: frame.height))
+        }
+        let pairsThatFit =
+            Self.correlationBytes / config.correlationBytes(width: frame.width, height: frame.height)
+        return max(1, min(8, pairsThatFit, wanted))
     }
 
     func begin(with frame: RGBImage) throws {
@@ -281,11 +319,21 @@ private final class FlowSequence {
     }
 
     func flush() throws {
-        guard let start = previous, let last = waiting.last else { return }
-        let pairs = waiting.count
-        let frames = [start.frame] + waiting
+        guard let frame = waiting.first else { return }
+        onForward(waiting.count)
+        let batch = network.config.deviceBatch(width: frame.width, height: frame.height)
+        try graphs.nextFrames.forEachCall(of: waiting.count, batch: batch) { entries, size in
+            try advance(through: Array(waiting[entries]), pairs: size)
+        }
         waiting.removeAll()
-        onForward(pairs)
+    }
+
+    /// Runs the graph once, for the pairs that end at `targets`.
+    ///
+    /// - Parameter pairs: the size of the call. Its padding repeats the last frame, so it ends with that frame's features.
+    private func advance(through targets: [RGBImage], pairs: Int) throws {
+        guard let start = previous, let last = targets.last else { return }
+        let frames = [start.frame] + targets.padded(toEntries: pairs)
         // The graph receives the frames and the features of the first of them. It returns the features of the last frame, for the
         // next call, followed by the mean flow magnitudes of each pair.
         let outputs = try graphs.nextFrames([frames.graphInput, start.features]) { inputs in
@@ -301,7 +349,7 @@ private final class FlowSequence {
             return [targetFeatures[pairs - 1..<pairs].keptOnDevice()] + means
         }
         previous = (last, outputs[0])
-        statistics += outputs.dropFirst().map(FlowStatistics.init(means:))
+        statistics += outputs.dropFirst().prefix(targets.count).map(FlowStatistics.init(means:))
     }
 }
 

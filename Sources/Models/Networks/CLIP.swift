@@ -108,7 +108,7 @@ package struct CLIPImageEncoder: Sendable {
         try CLIP.check(
             images, "B, H, W, C", images.shape.dropFirst() == [resolution, resolution, 3],
             "images of \(resolution)×\(resolution) pixels, 3 channels")
-        return try graph(images, batch: DeviceGraph.imageBatch) { images in
+        return try graph(images, batch: .images(like: images)) { images in
             let (embedded, side) = (tower.patches(images), resolution / tower.patches.patch)
             trace?.recordImages("conv1", embedded.reshaped([-1, side, side, embedded.width]))
             let tokens = embedded.prepending(token: tower.classToken)

@@ -108,8 +108,8 @@ package struct DINO: Network {
     private let positions: PositionGrid
     private let blocks: [PreNormBlock]
     private let norm: LayerNorm
-    /// One graph for the size of each video in flight, and one for the square crops of all.
-    private let graph = DeviceGraph(capacity: DeviceGraph.videosInFlight + 1)
+    /// Two graphs for the size of each video in flight, and two for the square crops of all.
+    private let graph = DeviceGraph(capacity: 2 * (DeviceGraph.videosInFlight + 1))
 
     package init(_ config: DINOConfig, weights scope: WeightScope) throws {
         try config.validate()
@@ -158,7 +158,7 @@ package struct DINO: Network {
             images, "B, H, W, C",
             shape.count == 4 && shape[3] == 3 && shape[1] >= patch && shape[2] >= patch,
             "images of at least \(patch)×\(patch) pixels, 3 channels")
-        return try graph(images, batch: DeviceGraph.imageBatch) { images in
+        return try graph(images, batch: .images(like: images)) { images in
             let embedded = patches(images)
             trace?.record("patch_embed", embedded)
             let table = positions.table(

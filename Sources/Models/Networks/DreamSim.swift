@@ -164,7 +164,7 @@ private struct DreamSimBranch: Sendable {
     /// Images `[B, R, R, 3]` from 0 to 1 to features `[B, D]`.
     func callAsFunction(_ images: Tensor, trace: Trace?) throws -> Tensor {
         let trace = trace?.part("\(name).")
-        return try graph(normalization(images, white: 1), batch: DeviceGraph.imageBatch) { images in
+        return try graph(normalization(images, white: 1), batch: .images(like: images)) { images in
             var h = patches(images).prepending(token: classToken).addingToEverySequence(positions)
             if let normPre { h = normPre(h) }
             if let trace {

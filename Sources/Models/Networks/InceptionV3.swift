@@ -284,7 +284,7 @@ package struct InceptionV3: Network {
     /// - Throws: `NetworkError.input` for images that are too small.
     package func features(_ images: Tensor) throws -> Tensor {
         try check(images)
-        return try graph([images], batch: DeviceGraph.imageBatch, variant: "pool3") {
+        return try graph([images], batch: .images(like: images), variant: "pool3") {
             [pool3($0[0], trace: nil)]
         }[0]
     }
@@ -292,7 +292,7 @@ package struct InceptionV3: Network {
     /// - Throws: `NetworkError.input` for images that are too small.
     package func callAsFunction(_ images: Tensor, trace: Trace? = nil) throws -> Output {
         try check(images)
-        let outputs = try graph([images], batch: DeviceGraph.imageBatch, variant: "logits") {
+        let outputs = try graph([images], batch: .images(like: images), variant: "logits") {
             let vectors = pool3($0[0], trace: trace)
             return [vectors, classifier(vectors), unbiased(vectors)]
         }

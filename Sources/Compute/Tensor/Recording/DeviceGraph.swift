@@ -20,15 +20,12 @@ package final class DeviceGraph: Sendable {
     /// The devices on which a metric's network has run out of memory.
     private static let devicesShortOfMemory = Mutex<Set<Device>>([])
 
-    /// The number of videos that are scored on a device in parallel. It does not exceed the default capacity, because videos of
-    /// different sizes would then replace each other's graphs in every call.
-    package static let videosInFlight = 4
+    /// The working memory that one call of a batch may take on each device that was used. See `DeviceBatch`.
+    private let budgets = Mutex<[Device: Int]>([:])
 
-    /// The capacity for small networks that take frames of any size. Generated videos are scored as they come, not by size.
-    package static let frameSizes = 16
-
-    /// Images in one call of an image network. Many videos have 8n + 1 frames, so larger batches would mostly add padding.
-    package static let imageBatch = 8
+    /// The most videos that are scored on a device in parallel. The default capacity has room for both sizes of calls of each,
+    /// because videos of different sizes would otherwise replace each other's graphs in every call.
+    package static let videosInFlight = 16
 
     /// Whether the networks of metrics have not fitted on the current device together.
     package static var isShortOfMemory: Bool {
@@ -36,11 +33,12 @@ package final class DeviceGraph: Sendable {
     }
 
     /// - Parameters:
-    ///   - capacity: number of graphs to keep. Each has its own copy of the weights on the device.
+    ///   - capacity: number of graphs to keep.
+    ///   - spare: number of further graphs to keep while most of the device's memory is free.
     ///   - followsPrecision: whether the device computes in the precision of `Compute.current`, as generators do. Networks
     ///     of metrics compute in Float32 or TF32, because their scores are compared with published ones.
-    package init(capacity: Int = 4, followsPrecision: Bool = false) {
-        cache = GraphCache(capacity: capacity)
+    package init(capacity: Int = 2 * videosInFlight, spare: Int = 0, followsPrecision: Bool = false) {
+        cache = GraphCache(capacity: capacity, spare: spare)
         self.followsPrecision = followsPrecision
     }
 
@@ -130,7 +128,72 @@ package final class DeviceGraph: Sendable {
         }
     }
 
-    /// Runs a body whose inputs and outputs have independent entries along the first axis, such as frames.
+    /// Runs a body with one input and one output.
+    package func callAsFunction(_ x: Tensor, _ body: (Tensor) throws -> Tensor) throws -> Tensor {
+        try self([x]) { [try body($0[0])] }[0]
+    }
+}
+
+// MARK: - Batches
+
+extension DeviceGraph {
+    /// The entries of a full call on the current device. A caller that gets its entries one by one gathers this many.
+    package func size(of batch: DeviceBatch) -> Int { batch.size(within: budget) }
+
+    private var budget: Int {
+        let device = Compute.current.device
+        return budgets.withLock { budgets in
+            let budget = budgets[device] ?? DeviceBatch.budget(on: device)
+            budgets[device] = budget
+            return budget
+        }
+    }
+
+    /// Divides `count` entries into calls of this graph. On the CPU, one call takes all of them.
+    ///
+    /// If the device runs out of memory, the call is repeated with half as many entries, and later calls stay that small.
+    ///
+    /// - Parameter call: runs the graph on some entries, after padding them to `size`.
+    package func forEachCall(
+        of count: Int, batch: DeviceBatch, _ call: (_ entries: Range<Int>, _ size: Int) throws -> Void
+    ) throws {
+        guard Self.isActive, count > 0 else { return try call(0..<count, count) }
+        var start = 0
+        while start < count {
+            let size = batch.sizeOfCall(remaining: count - start, within: budget)
+            let entries = start..<min(start + size, count)
+            do {
+                try call(entries, size)
+                start = entries.upperBound
+            } catch  where error.isOutOfDeviceMemory && size > 1 {
+                // Several videos may fail with the same size at once, which must halve it only once.
+                let halved = size / 2 * batch.bytesPerEntry
+                let device = Compute.current.device
+                budgets.withLock { $0[device] = min($0[device] ?? halved, halved) }
+            }
+        }
+    }
+
+    /// Runs a body whose inputs and outputs have independent entries along the first axis, in calls that suit the device.
+    package func callAsFunction(
+        _ inputs: [Tensor], batch: DeviceBatch, variant: some Hashable = 0,
+        _ body: ([Tensor]) throws -> [Tensor]
+    ) throws -> [Tensor] {
+        var calls: [[Tensor]] = []
+        try forEachCall(of: inputs[0].shape[0], batch: batch) { entries, size in
+            calls.append(try self(inputs.map { $0[entries] }, batch: size, variant: variant, body))
+        }
+        return Self.joined(calls)
+    }
+
+    /// The same for a body with one input and one output.
+    package func callAsFunction(_ x: Tensor, batch: DeviceBatch, _ body: (Tensor) throws -> Tensor) throws
+        -> Tensor
+    {
+        try self([x], batch: batch) { [try body($0[0])] }[0]
+    }
+
+    /// Runs a body whose inputs and outputs have independent entries along the first axis, in calls of a fixed size.
     ///
     /// A device gets exactly `batch` entries in each call, so one graph serves any number of them. With a batch of 8, for
     /// example, 17 frames take three calls, and the last one is padded.
@@ -149,7 +212,7 @@ package final class DeviceGraph: Sendable {
                 comparison: CPUComparison(lastOf: entries.count), body)
             return outputs.map { $0[0..<entries.count] }
         }
-        return calls[0].indices.map { output in .stacked(calls.map { $0[output] }) }
+        return Self.joined(calls)
     }
 
     /// The same for a body with one input and one output.
@@ -157,8 +220,9 @@ package final class DeviceGraph: Sendable {
         try self([x], batch: batch) { [try body($0[0])] }[0]
     }
 
-    /// Runs a body with one input and one output.
-    package func callAsFunction(_ x: Tensor, _ body: (Tensor) throws -> Tensor) throws -> Tensor {
-        try self([x]) { [try body($0[0])] }[0]
+    /// Joins the entries of each output over all calls.
+    private static func joined(_ calls: [[Tensor]]) -> [Tensor] {
+        guard calls.count > 1 else { return calls[0] }
+        return calls[0].indices.map { output in .stacked(calls.map { $0[output] }) }
     }
 }

@@ -3,8 +3,8 @@ import Synchronization
 
 /// The graphs of one network that are ready to run on a device, such as a GPU.
 ///
-/// A graph is a recording of the network's operations for inputs of fixed shapes. Making one takes seconds, and each has its
-/// own copy of the weights in device memory. The cache therefore keeps the few graphs that were used last.
+/// A graph is a recording of the network's operations for inputs of fixed shapes. Making one takes about a second, and each
+/// holds some device memory. The cache therefore keeps the graphs that were used last.
 ///
 /// All networks of a process share that memory. If a pass runs out of it, the caches of all networks are emptied, and the
 /// pass is tried once more while no other is running.
@@ -33,6 +33,7 @@ final class GraphCache: Sendable {
     }
 
     private let capacity: Int
+    private let spare: Int
     /// The graphs, from the least to the most recently used.
     private let recordings = Mutex<[Recording]>([])
 
@@ -41,14 +42,18 @@ final class GraphCache: Sendable {
     /// Ordinary passes share this lock. A pass that is repeated for lack of memory holds it alone.
     private static let access = SharedAccess()
 
-    init(capacity: Int) { self.capacity = capacity }
+    /// - Parameter spare: the number of graphs beyond `capacity` that are kept while most of the device's memory is free.
+    init(capacity: Int, spare: Int) {
+        self.capacity = capacity
+        self.spare = spare
+    }
 
     /// Runs the graph for `key` on the inputs. If there is none yet, it is recorded from `body`.
     ///
-    /// - Parameter onOutOfMemory: called before the pass is repeated.
+    /// - Parameter onFittingOnlyAlone: called if the pass has run out of memory, but has succeeded without the other graphs.
     func run(
         _ inputs: [Tensor], _ key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor],
-        onOutOfMemory: () -> Void
+        onFittingOnlyAlone: () -> Void
     ) throws -> Pass {
         func attempt() throws -> Pass {
             let recording = try recording(for: key, runner, body)
@@ -57,11 +62,12 @@ final class GraphCache: Sendable {
         do {
             return try Self.access.shared(attempt)
         } catch  where error.isOutOfDeviceMemory {
-            onOutOfMemory()
             return try Self.access.exclusive {
                 Self.emptyAllCaches()
                 do {
-                    return try attempt()
+                    let pass = try attempt()
+                    onFittingOnlyAlone()
+                    return pass
                 } catch {
                     // The failed graph would otherwise keep the memory that it has taken so far.
                     Self.emptyAllCaches()
@@ -87,8 +93,8 @@ final class GraphCache: Sendable {
             if let index = recordings.firstIndex(where: { $0.key == key }) {
                 recordings.append(recordings.remove(at: index))
             } else {
-                // The oldest graph is released first, so that the device never holds more than `capacity` copies of the weights.
-                if recordings.count == capacity { recordings.removeFirst() }
+                // Old graphs are released first, so that the new one can have their memory.
+                while !hasRoom(besides: recordings.count, on: runner) { recordings.removeFirst() }
                 let graph = try Graph(
                     inputs: key.shapes, byteInputs: key.byteInputs, isFused: runner.isFused, body)
                 graph.allowsTF32 = key.usesTF32
@@ -97,6 +103,16 @@ final class GraphCache: Sendable {
             }
             return recordings[recordings.count - 1]
         }
+    }
+
+    /// Whether another graph may join `count` others.
+    private func hasRoom(besides count: Int, on runner: any GraphRunner) -> Bool {
+        if count < capacity { return true }
+        guard count < capacity + spare, let free = runner.freeMemory, let total = runner.totalMemory else {
+            return false
+        }
+        // A generator's automatic batch takes at most half of the memory, so this leaves some for other networks.
+        return 3 * free >= 2 * total
     }
 }
 

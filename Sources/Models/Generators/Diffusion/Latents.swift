@@ -20,16 +20,16 @@ extension StableDiffusionAutoencoder {
         return latent.reshaped([1] + latent.shape)
     }
 
-    /// Decodes scaled latents to frames, one at a time, so memory does not grow with their number.
+    /// Decodes scaled latents to frames.
     ///
     /// Bytes are `⌊255 · clamp(x / 2 + 0.5)⌋`: truncated, not rounded.
     /// Shapes: latents `[1, F, h, w, C]`.
     /// - Throws: `GeneratorError.notFinite`.
     package func frames(of latents: Tensor) throws -> [RGBImage] {
-        let folded = latents.reshaped(Array(latents.shape[1...]))
-        return try (0..<folded.shape[0]).map { index in
-            let decoded = try decode(folded[index..<index + 1]).checked(after: "decoding frame \(index)")
-            return RGBImage(truncatingFractions: Self.unitRange(decoded).entry(0))
+        let images = try decode(latents.reshaped(Array(latents.shape[1...])))
+        return try Parallel.map(images.shape[0]) { index in
+            let image = try images.entry(index).checked(after: "decoding frame \(index)")
+            return RGBImage(truncatingFractions: Self.unitRange(image))
         }
     }
 

@@ -34,7 +34,7 @@ package struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
 
 /// The VAE of Stable Diffusion: encodes images to latents and decodes latents to images.
 ///
-/// Images are processed one at a time, so memory does not grow with their number.
+/// Images are processed one at a time, or decoded in small batches on a GPU, so working memory does not grow with their number.
 /// Source: AutoencoderKL (diffusers), Stable Diffusion 2.1 configuration.
 package struct StableDiffusionAutoencoder: Network {
     package static let name = "sd_vae"
@@ -73,6 +73,7 @@ package struct StableDiffusionAutoencoder: Network {
     /// Decodes latents that still include the scaling factor: `[N, h, w, 4]` to `[N, H, W, 3]`.
     package func decode(_ latents: Tensor) throws -> Tensor {
         let unscaled = latents.mapped { [factor = Float(config.scalingFactor)] in $0 / factor }
+        if DeviceGraph.isActive { return try decoder(unscaled) }
         return .stacked(try (0..<latents.shape[0]).map { try decoder(unscaled[$0..<$0 + 1]) })
     }
 }
@@ -148,12 +149,19 @@ package struct AutoencoderDecoder: Network {
     private let blocks: [(resnets: [ResidualBlock2D], upsampler: Upsampler?)]
     private let normOut: GroupNorm
     private let convOut: Convolution2D
-    private let graph = DeviceGraph(capacity: 1, followsPrecision: true)
+    /// One graph for each size of a `DeviceBatch`'s calls.
+    private let graph = DeviceGraph(capacity: 2, followsPrecision: true)
+    /// The numbers that a device holds at once for each cell of a latent.
+    private let valuesPerCell: Int
+
+    /// The working memory on a device, in feature maps of the last block.
+    private static let mapsPerImage = 10
 
     package init(_ config: AutoencoderConfig, weights root: WeightScope) throws {
         let (scope, latent) = (root("decoder"), config.latentChannels)
         let (widths, groups) = (Array(config.blockOutChannels.reversed()), config.normNumGroups)
         let last = widths[widths.count - 1]
+        valuesPerCell = Self.mapsPerImage * last * config.reduction * config.reduction
         postQuantConv = try Convolution2D(root("post_quant_conv"), input: latent, output: latent, kernel: 1)
         convIn = try Convolution2D(scope("conv_in"), input: latent, output: widths[0])
         mid = try AutoencoderMidBlock(scope("mid_block"), config)
@@ -174,7 +182,10 @@ package struct AutoencoderDecoder: Network {
     }
 
     package func callAsFunction(_ latents: Tensor, trace: Trace? = nil) throws -> Tensor {
-        try graph(latents) { latents in
+        let bytesPerValue = Compute.current.precision == .float16 ? 2 : 4
+        let cells = latents.shape[1] * latents.shape[2]
+        let batch = DeviceBatch(bytesPerEntry: cells * valuesPerCell * bytesPerValue)
+        return try graph(latents, batch: batch) { latents in
             var h = mid(convIn(postQuantConv(latents)))
             trace?.recordImages("decoder.mid_block", h)
             for (index, block) in blocks.enumerated() {

@@ -121,9 +121,12 @@ struct UNetTrunk: Sendable {
     private let transformers: [UNetTransformer]
     private let graph: DeviceGraph
 
-    /// - Parameter sessions: how many input shapes stay ready on a GPU. Each holds its own weights and working memory.
+    /// An ablation has four kinds of conditioning, and each may end with a smaller batch.
+    private static let mostSessions = 8
+
+    /// - Parameter sessions: how many input shapes stay ready on a GPU at least. Each holds its own working memory.
     init(_ scope: WeightScope, _ layers: UNetLayerFactory, sessions: Int = 1) throws {
-        graph = DeviceGraph(capacity: sessions, followsPrecision: true)
+        graph = DeviceGraph(capacity: sessions, spare: Self.mostSessions - sessions, followsPrecision: true)
         var factory = layers
         config = layers.config
         let width = config.blockOutChannels[0]
