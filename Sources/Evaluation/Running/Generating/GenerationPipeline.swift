@@ -12,9 +12,9 @@ import Tensor
 ///                                   ├─► encoding and storing (VideoIntake) ─► scoring (the calling thread)
 ///     this process (VideoMaker) ────┘
 ///
-/// The stages run at the same time, except where they need the same device. Then they take turns: a round of a few samples is
-/// generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to free its memory. The workers
-/// are the processes of custom models. A bundled model is a built-in one, which runs in this process.
+/// The stages run at the same time, except where they need the same device and it has no room for both. Then they take turns:
+/// a round of a few samples is generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to
+/// free its memory. The workers are the processes of custom models. A bundled model is a built-in one, which runs in this process.
 ///
 /// Several processes may work on one run. Each claims a video in the database before it works on it, and skips the videos that
 /// others hold until it has nothing else to do.
@@ -75,8 +75,8 @@ package final class GenerationPipeline {
             _ = feeder.beginTurn(through: videos, endsWorkers: false)
             makeRoom(forBundledModel: false)
             try whileGenerating(feeder.work) { try takeTurns(videos.filter { !isCustom($0) }, feeder: nil) }
-        } else if feeder == nil, usesGPU, !resolved.scoringMayNeedGPU {
-            // A built-in model generates on the GPU, while the CPU scores.
+        } else if feeder == nil, usesGPU, !resolved.scoringMayNeedGPU || hasBundledModel && hasRoomForBoth {
+            // A built-in model generates on the GPU, while the CPU or the same GPU scores.
             if hasBundledModel { makeRoom(forBundledModel: true) }
             var heldByOthers: [RunVideo] = []
             try whileGenerating { [self] in
@@ -121,6 +121,18 @@ extension GenerationPipeline {
     private var usesGPU: Bool { Compute.current.device != .cpu }
 
     private var freesGPUForScoring: Bool { resolved.freesGPUForScoring }
+
+    /// With this much free, a built-in model's largest automatic batch and the networks of metrics fit on a GPU together.
+    private static let bytesForBoth = 64 << 30
+
+    /// Whether videos can be scored on the GPU while a built-in model generates there. Nothing is loaded again between rounds
+    /// then, and the GPU does not wait while videos are encoded and decoded. The needs of a custom metric are unknown.
+    private var hasRoomForBoth: Bool {
+        guard resolved.customMetrics.isEmpty, let free = Compute.current.device.runner?.freeMemory else {
+            return false
+        }
+        return free >= Self.bytesForBoth
+    }
 
     /// Unloads other networks before a model generates, so that it has the memory to itself and its measured peak does not
     /// depend on the round.

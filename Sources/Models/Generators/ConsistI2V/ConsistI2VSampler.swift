@@ -79,7 +79,7 @@ package struct ConsistI2VSampler: Sendable {
     /// To continue a video, pass its last latent as `firstLatent` of the next call.
     /// - Parameter progress: called after every step with the number of finished steps and their total. It may throw to
     ///   stop.
-    package func callAsFunction<Predictor: NoisePredictor, Source: NormalSource>(
+    package func callAsFunction<Predictor: NoisePredictor, Source: NormalSource & Sendable>(
         _ start: Start, predictor: Predictor, random: inout Source,
         progress: (Int, Int) throws -> Void = { _, _ in }
     ) throws -> Tensor {
@@ -89,33 +89,66 @@ package struct ConsistI2VSampler: Sendable {
     }
 
     /// Samples several videos, each with its own random source.
-    package func callAsFunction<Predictor: NoisePredictor, Source: NormalSource>(
+    package func callAsFunction<Predictor: NoisePredictor, Source: NormalSource & Sendable>(
         _ starts: [Start], predictor: Predictor, random: inout [Source],
         progress: (Int, Int) throws -> Void = { _, _ in }
     ) throws -> [Tensor] {
-        let initial = try starts.indices.map { try initialLatents(starts[$0], random: &random[$0]) }
+        // A GPU is idle between forwards, so the videos take their steps in parallel.
+        var videos = try Parallel.map(starts.count) { [random] index in
+            try firstState(of: starts[index], random: random[index])
+        }
+        defer { random = videos.map(\.random) }
         let copies = GuidanceCopies(
-            settings, predictor: predictor, starts: starts,
-            firstNoise: initial.map { $0.frames(0..<1) },
+            settings, predictor: predictor, starts: starts, firstNoise: videos.map(\.firstNoise),
             forwards: forwards)
-        var samples = initial.map { $0.frames(1..<settings.frames) }
-        var solvers = try starts.map { _ in try settings.solver(for: schedule) }
         let timesteps = try settings.solver(for: schedule)?.timesteps ?? schedule.timesteps(settings.steps)
         for (index, timestep) in timesteps.enumerated() {
-            let predictions = try copies.predict(samples, timestep: timestep)
-            for video in samples.indices {
-                let noise = settings.eta > 0 ? try random[video].videoNormals(samples[video].shape) : nil
-                let prediction = settings.guidance.combine(predictions[video])
-                let next =
-                    solvers[video]?.step(samples[video], prediction: prediction, index: index)
-                    ?? schedule.step(
-                        samples[video], prediction: prediction, timestep: timestep, steps: settings.steps,
-                        eta: settings.eta, noise: noise)
-                samples[video] = try next.checked(after: "denoising step \(index + 1) of \(timesteps.count)")
+            let predictions = try copies.predict(videos.map(\.sample), timestep: timestep)
+            videos = try Parallel.map(videos.count) { [videos] video in
+                try state(after: videos[video], predictions: predictions[video], step: index, of: timesteps)
             }
             try progress(index + 1, timesteps.count)
         }
-        return zip(starts, samples).map { Self.joinFrames($0.firstLatent, $1) }
+        return zip(starts, videos).map { Self.joinFrames($0.firstLatent, $1.sample) }
+    }
+
+    /// One video between two denoising steps.
+    private struct State<Source: NormalSource & Sendable>: Sendable {
+        /// The initial noise of the first frame, `[1, 1, h, w, C]`.
+        let firstNoise: Tensor
+        /// The latents of the other frames, `[1, F-1, h, w, C]`.
+        var sample: Tensor
+        /// It is nil for DDIM.
+        var solver: DPMSolver?
+        var random: Source
+    }
+
+    private func firstState<Source: NormalSource & Sendable>(of start: Start, random: Source) throws -> State<
+        Source
+    > {
+        var random = random
+        let latents = try initialLatents(start, random: &random)
+        return State(
+            firstNoise: latents.frames(0..<1), sample: latents.frames(1..<settings.frames),
+            solver: try settings.solver(for: schedule), random: random)
+    }
+
+    /// - Parameter predictions: those of the video's guidance copies.
+    private func state<Source>(
+        after previous: State<Source>, predictions: Tensor, step: Int, of timesteps: [Int]
+    )
+        throws -> State<Source>
+    {
+        var state = previous
+        let noise = settings.eta > 0 ? try state.random.videoNormals(previous.sample.shape) : nil
+        let prediction = settings.guidance.combine(predictions)
+        let next =
+            state.solver?.step(previous.sample, prediction: prediction, index: step)
+            ?? schedule.step(
+                previous.sample, prediction: prediction, timestep: timesteps[step], steps: settings.steps,
+                eta: settings.eta, noise: noise)
+        state.sample = try next.checked(after: "denoising step \(step + 1) of \(timesteps.count)")
+        return state
     }
 
     /// Draws and discards the random numbers of one video that already exists, so that the following videos get their usual ones.
