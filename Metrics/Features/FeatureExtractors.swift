@@ -116,6 +116,10 @@ package final class FeatureExtractors: Sendable {
         package var isWide = true
         /// The range of factors by which a video's real count may differ from `count`.
         package var spread = 1.0...1.0
+        /// The kernels that a device starts. `count` then includes the padding of its batches.
+        package var launches = 0.0
+        /// Whether the network is the demo's, which is too small to keep a GPU busy.
+        package var isSmall = false
     }
 
     package func operations(of keys: [FeatureKey], in clip: VideoMetadata) -> Operations {
@@ -130,9 +134,17 @@ package final class FeatureExtractors: Sendable {
         }
         let published = total(operations.published)
         let count = demo.map(total) ?? published
-        return Operations(
+        var result = Operations(
             count: count, onCPU: published > 0 ? total(operations.onCPU) * count / published : 0,
             isWide: demo == nil && operations.isWide, spread: operations.spread(keys.map(\.withoutSubset)))
+        result.isSmall = size(of: network) == .demo
+        if Compute.current.device != .cpu, !result.isSmall, let batching = operations.batching {
+            result.count = total { clip, keys in
+                operations.published(clip, keys) * batching(clip, keys).padding
+            }
+            result.launches = total { clip, keys in batching(clip, keys).launches }
+        }
+        return result
     }
 
     /// Starts the features of one video. A network that does not fit into memory fails alone.

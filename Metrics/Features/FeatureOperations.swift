@@ -1,7 +1,36 @@
+import Tensor
+
 /// Estimates the floating-point operations for the features of one video, two per multiply-add, in order to predict run times.
 /// A convolution with a faster algorithm counts as the matrix product that would take the same time.
 package struct FeatureOperations: Sendable {
     package typealias Count = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Double
+
+    /// How the published network takes one video on a device.
+    struct Batches {
+        /// Frames or pairs of frames.
+        var entries: Double
+        var batch: DeviceBatch
+        /// Roughly the kernels of one call, including those of cuDNN and cuBLAS.
+        var launchesPerCall: Int
+
+        /// The sizes of the calls on the current device.
+        private var calls: [Int] { batch.calls(for: Int(entries.rounded(.up)), on: Compute.current.device) }
+
+        /// The factor by which padding increases the work.
+        var padding: Double { Double(calls.reduce(0, +)) / max(1, entries) }
+        var launches: Double { Double(calls.count * launchesPerCall) }
+
+        /// The batches of a network that embeds each frame once for each feature.
+        static func frames(side: Int, launchesPerCall: Int) -> Batching {
+            { clip, keys in
+                Batches(
+                    entries: clip.length * Double(keys.count), batch: .images(pixels: side * side),
+                    launchesPerCall: launchesPerCall)
+            }
+        }
+    }
+
+    typealias Batching = @Sendable (_ clip: VideoMetadata, _ keys: [FeatureKey]) -> Batches
 
     /// The operations of the published network.
     let published: Count
@@ -13,6 +42,8 @@ package struct FeatureOperations: Sendable {
     let isWide: Bool
     /// The range of factors by which a video's count may vary with its content.
     let spread: @Sendable ([FeatureKey]) -> ClosedRange<Double>
+    /// It is nil for networks that are so large that neither launches nor padding matter.
+    private(set) var batching: Batching?
 
     init(
         isWide: Bool = true,
@@ -25,6 +56,12 @@ package struct FeatureOperations: Sendable {
         self.demo = demo
         self.isWide = isWide
         self.spread = spread
+    }
+
+    func batched(_ batching: @escaping Batching) -> Self {
+        var operations = self
+        operations.batching = batching
+        return operations
     }
 
     /// Counts the operations of features that need no network, which are the same in the demo.

@@ -43,7 +43,7 @@ struct EstimateTests {
             height: 16,
             stages: ["decode": .init(operations: 1e9, repetitions: 8)])
         cost.smallUtilization = utilization
-        #expect(try PlanEstimate.seconds(of: cost) > 0)
+        #expect(try #require(try PlanEstimate.seconds(of: cost)) > 0)
     }
 
     @Test("The weights of the published size count for small videos, too")

@@ -29,7 +29,7 @@ extension ExtractorRegistration {
     /// neither resizes it, is embedded once.
     static let clip = ExtractorRegistration(
         CLIP.name, frames: [.clipVBenchFloat, .clipOpenAIPIL], prompts: [.clipText77, .clipStyle77],
-        operations: .frames(8.7e9),
+        operations: .frames(8.7e9).batched(FeatureOperations.Batches.frames(side: 224, launchesPerCall: 200)),
         published: CLIPConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try CLIP.load(config, from: weights)
@@ -79,7 +79,8 @@ extension ExtractorRegistration {
             let aspectRatio = sides[1] / max(1, sides[0])
             let squaresPerFrame = keys.reduce(0.0) { sum, key in sum + (key == .dinoFloat ? aspectRatio : 1) }
             return clip.length * 33e9 * squaresPerFrame
-        }, published: DINOConfig(), demo: .demo
+        }.batched(FeatureOperations.Batches.frames(side: 224, launchesPerCall: 200)),
+        published: DINOConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try DINO.load(config, from: weights)
         let side = config.imageSize
@@ -102,7 +103,8 @@ extension ExtractorRegistration {
         // Logits come from the forward of other features.
         operations: FeatureOperations { clip, keys in
             clip.length * Double(max(1, keys.count { $0 != .inceptionLogits })) * 9e9
-        }, published: InceptionV3Config(), demo: .demo
+        }.batched(FeatureOperations.Batches.frames(side: 299, launchesPerCall: 350)),
+        published: InceptionV3Config(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try InceptionV3.load(config, from: weights)
         let side = config.imageSize

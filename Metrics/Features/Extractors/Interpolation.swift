@@ -8,9 +8,13 @@ extension ExtractorRegistration {
     static let amt = ExtractorRegistration(
         AMT.name, frames: [.amtMidpoints],
         operations: FeatureOperations(isWide: false, demo: nil) { clip, _ in
-            let interpolations = max(1, ((clip.length - 1) / 2).rounded(.down))
             let operationsEach = 0.5e9 + (7.7e9 + 0.4e9 * clip.area) * clip.area
-            return interpolations * operationsEach
+            return interpolations(in: clip) * operationsEach
+        }.batched { clip, _ in
+            FeatureOperations.Batches(
+                entries: interpolations(in: clip),
+                batch: MidpointAccumulator.deviceBatch(pixels: clip.width * clip.height),
+                launchesPerCall: 850)
         },
         published: AMTConfig(), demo: .demo
     ) { config, weights, _, onForward in
@@ -24,6 +28,10 @@ extension ExtractorRegistration {
         }) { _, _ in
             MidpointAccumulator(network, graph, onForward)
         }
+    }
+
+    private static func interpolations(in clip: VideoMetadata) -> Double {
+        max(1, ((clip.length - 1) / 2).rounded(.down))
     }
 }
 

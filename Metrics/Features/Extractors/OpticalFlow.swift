@@ -20,6 +20,11 @@ extension ExtractorRegistration {
         ) { clip, keys in
             // Every position in one frame is compared with every position in the other.
             pairs(keys, of: clip) * 65e9 * pow(clip.area, 1.06)
+        }.batched { clip, keys in
+            FeatureOperations.Batches(
+                entries: pairs(keys, of: clip),
+                batch: RAFTConfig().deviceBatch(width: clip.width, height: clip.height),
+                launchesPerCall: 2000)
         }, published: RAFTConfig(), demo: .demo
     ) { config, weights, _, onForward in
         let network = try RAFT.load(config, from: weights)

@@ -9,9 +9,9 @@ package final class MachineSpeed {
     private var trials: [Compute: (rates: [Double], seconds: Double)] = [:]
 
     package init() {}
-    /// The measured rates of devices. A trial has to build sessions, so all test sets of a command share it. Threads and CPU
-    /// kernels do not affect it.
-    private static let deviceRates = Mutex<[Device: [Precision: Double]]>([:])
+
+    /// The trials cannot tell how long some work takes on the device.
+    package struct Unknown: Error { package init() {} }
 
     /// Work below this number of operations takes little longer than a trial would, so it is estimated with `typicalRate`.
     private static let fewestOperations = 2e10
@@ -20,10 +20,14 @@ package final class MachineSpeed {
     /// Returns the seconds that networks take for this many operations. The CPU is tried for a fiftieth of that time, and half
     /// a second at most.
     ///
-    /// - Throws: `AcceleratorError` of a device that does not answer.
-    package func seconds(for operations: Double, _ compute: Compute) throws -> Double {
+    /// - Parameter launches: the number of kernels that a device starts for them. Small batches wait for these launches.
+    /// - Throws: `Unknown`, or `AcceleratorError` of a device that does not answer.
+    package func seconds(for operations: Double, launches: Double = 0, _ compute: Compute) throws -> Double {
         guard operations > 0 else { return 0 }
-        guard compute.device == .cpu else { return try operations / Self.deviceRate(compute) }
+        guard compute.device == .cpu else {
+            guard let speed = try DeviceSpeed.of(compute) else { throw Unknown() }
+            return max(operations / speed.operationsPerSecond, launches * speed.secondsPerLaunch)
+        }
         guard operations >= Self.fewestOperations else { return operations / Self.typicalRate }
         var trial = trials[compute] ?? ([], 0)
         var seconds: Double { operations / trial.rates.sorted()[trial.rates.count / 2] }
@@ -42,35 +46,6 @@ package final class MachineSpeed {
     private lazy var layer = Linear(weight: Tensor([Self.outputs, 768], filledWith: 0.001), bias: nil)
     private lazy var input = Tensor([394, 768], filledWith: 0.5)
     private static let outputs = 3072
-
-    private static func deviceRate(_ compute: Compute) throws -> Double {
-        try deviceRates.withLock { rates in
-            if let known = rates[compute.device]?[compute.precision] { return known }
-            let rate = try Compute.$current.withValue(compute, operation: measureDevice)
-            rates[compute.device, default: [:]][compute.precision] = rate
-            return rate
-        }
-    }
-
-    /// Measures a device's operations per second, with matrix products so large that the time of transfers is negligible.
-    private static func measureDevice() throws -> Double {
-        var width = 512
-        while true {
-            let layers = 8
-            let graph = DeviceGraph(capacity: 1, followsPrecision: true)
-            // With this scale, the layers neither overflow nor produce denormals.
-            let matrix = Tensor.noise([width, width], key: 1, scale: (3 / Float(width)).squareRoot())
-            let linear = Linear(weight: matrix, bias: nil)
-            func run() throws { _ = try graph(matrix) { (0..<layers).reduce($0) { x, _ in linear(x) } } }
-            try run()
-            let seconds = max(try ContinuousClock().measure(run) / .seconds(1), 1e-6)
-            // Networks reach about a third of a single product's rate there.
-            if seconds > 0.02 || width == 8192 {
-                return 0.33 * 2 * Double(layers * width * width * width) / seconds
-            }
-            width *= 2
-        }
-    }
 
     /// Returns the decoding time per pixel for videos of `frames` frames, by decoding the start of a file `lanes` times in
     /// parallel.
@@ -94,5 +69,75 @@ package final class MachineSpeed {
         // The first division gives the mean, and the second accounts for the lanes working in parallel. A real run takes a
         // fifth longer, because it also batches and compares the frames.
         return 1.2 * costOfEachLane.reduce(0, +) / Double(lanes) / Double(lanes)
+    }
+}
+
+/// The speed of a device such as a GPU, in one arithmetic.
+private struct DeviceSpeed {
+    var operationsPerSecond: Double
+    var secondsPerLaunch: Double
+
+    private struct Key: Hashable {
+        var device: Device
+        var precision: Precision
+        var usesTF32: Bool
+    }
+
+    /// A trial has to build sessions, so all test sets of a command share it. Threads and CPU kernels do not affect it.
+    private static let known = Mutex<[Key: DeviceSpeed?]>([:])
+    /// Networks reach about this fraction of the rate of large matrix products.
+    private static let utilization = 0.33
+
+    /// Returns nil if the time of a trial does not follow from its work, as on a GPU that other programs keep busy.
+    static func of(_ compute: Compute) throws -> DeviceSpeed? {
+        let key = Key(device: compute.device, precision: compute.precision, usesTF32: compute.usesTF32)
+        return try known.withLock { known in
+            if let speed = known[key] { return speed }
+            let speed = try Compute.$current.withValue(compute, operation: measure)
+            known[key] = .some(speed)
+            return speed
+        }
+    }
+
+    private static func measure() throws -> DeviceSpeed? {
+        let tinyLayers = 128
+        let secondsPerLaunch = try time(rows: 8, width: 8, layers: tinyLayers) / Double(tinyLayers)
+        let width = 2048
+        let layers = 8
+        let rowCounts = [32, 512, 8192, 32_768]
+        for rows in rowCounts {
+            let seconds = try time(rows: rows, width: width, layers: layers)
+            guard seconds > 0.02 || rows == rowCounts.last else { continue }
+            let isBoundByProducts = seconds > 10 * Double(layers) * secondsPerLaunch
+            guard isBoundByProducts else { continue }
+            let operations = 2 * Double(layers * rows * width * width)
+            return DeviceSpeed(
+                operationsPerSecond: utilization * operations / seconds, secondsPerLaunch: secondsPerLaunch)
+        }
+        return nil
+    }
+
+    /// Returns the shortest time of a chain of linear layers. Its input is narrow and its output is one row, because copying
+    /// whole matrices would take a GPU longer than multiplying them.
+    private static func time(rows: Int, width: Int, layers: Int) throws -> Double {
+        func layer(inputs: Int) -> Linear {
+            // With this scale, the layers neither overflow nor produce denormals.
+            Linear(
+                weight: .noise([width, inputs], key: 1, scale: (3 / Float(inputs)).squareRoot()), bias: nil)
+        }
+        let input = Tensor.noise([rows, 8], key: 2, scale: 1)
+        let widening = layer(inputs: input.width)
+        let square = layer(inputs: width)
+        let graph = DeviceGraph(capacity: 1, followsPrecision: true)
+        func run() throws {
+            _ = try graph(input) { input in
+                let output = (0..<layers).reduce(widening(input)) { x, _ in square(x) }
+                return output[0..<1]
+            }
+        }
+        // The first run prepares the graph.
+        try run()
+        let times = try (0..<3).map { _ in try ContinuousClock().measure(run) / .seconds(1) }
+        return times.reduce(.infinity, min)
     }
 }

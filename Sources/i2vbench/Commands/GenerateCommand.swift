@@ -123,11 +123,11 @@ struct GenerateCommand: ExampleCommand {
         messages.note("\(cost.frames) frames of \(format.width)×\(format.height), \(generation.weightsLabel)")
         for warning in try generation.warnings { messages.note(.warning(warning)) }
         let seconds = try generation.generator.abilities.generating { try PlanEstimate.seconds(of: cost) }
-        if seconds > DryRunText.longWork {
+        if let seconds, seconds > DryRunText.longWork {
             messages.note("generating takes about \(ProgressReporter.duration(seconds)) on this machine")
         }
         let smallModel = generator == ConsistI2VGenerator.id ? "--model small" : nil
-        if computing.device == .cpu,
+        if computing.device == .cpu, let seconds,
             let advice = DryRunText.gpuAdvice(secondsOnCPU: seconds, smallModel: smallModel)
         {
             messages.note(advice)

@@ -16,7 +16,9 @@ struct DryRun {
         let estimates = previews.map(\.estimate)
         let resultBytes = estimates.reduce(0) { $0 + $1.disk }
         // A plan has no times if its device is another machine's, and then this machine's memory does not matter.
-        let largest = estimates.filter { $0.scoringSeconds != nil }.max { $0.memory < $1.memory }
+        let largest = estimates.filter { $0.scoringSeconds != nil || $0.isSpeedUnknown }.max {
+            $0.memory < $1.memory
+        }
         shortages = [
             largest?.memoryWarning(), driver.diskWarning(needed: resultBytes),
             driver.diskWarning(for: downloads, resultBytes: resultBytes),
@@ -79,6 +81,7 @@ struct DryRun {
         totalEstimate.scoringSeconds = totalEstimate.scoringSeconds.map { _ in
             estimates.compactMap(\.scoringSeconds).reduce(0, +)
         }
+        totalEstimate.isSpeedUnknown = estimates.contains(where: \.isSpeedUnknown)
         totalEstimate.networks = estimates.flatMap(\.networks)
         totalEstimate.untimed = estimates.flatMap(\.untimed).uniqued()
         let weights = downloads.isEmpty ? "" : ", and \(ByteText.text(downloads.bytes)) for the weights"

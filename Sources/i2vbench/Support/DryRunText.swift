@@ -240,6 +240,7 @@ struct DryRunText {
     private static func stillToDoSuffix(_ count: Int) -> String { count == 0 ? "" : ", \(count) still to do" }
 
     var time: String {
+        if estimate.isSpeedUnknown { return "unknown: a short trial of the device cannot predict this work" }
         guard let generating = estimate.generationSeconds, let scoring = estimate.scoringSeconds else {
             return "unknown: the device cannot be used on this machine (`i2vbench doctor` says why)"
         }

@@ -106,6 +106,13 @@ struct MockGPUTests {
         #expect(result.output.contains("add --device cuda to use this machine's stand-in H200"))
     }
 
+    /// The mock's products take no time.
+    @Test func aTrialThatCannotTellGivesNoTime() throws {
+        let result = try run(
+            ["sweep", "demo", "--generator-weights", "synthetic", "--device", "cuda", "--dry-run"], [:])
+        #expect(result.output.contains("unknown: a short trial"), "\(result.output)")
+    }
+
     @Test func fullHDFitsIn24GB() throws {
         let videos = try drawVideos(2, width: 1920, height: 1080)
         let result = try run(

@@ -22,10 +22,12 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
     public var missingVideos: Int
     public var scores: Int
     public var missingScores: Int
-    /// Seconds needed to generate the missing videos; nil where this machine lacks the device.
+    /// Seconds needed to generate the missing videos; nil where this machine lacks the device, or its speed is unknown.
     public var generationSeconds: Double?
-    /// Seconds needed for scoring; nil where this machine lacks the device.
+    /// Seconds needed for scoring; nil where this machine lacks the device, or its speed is unknown.
     public var scoringSeconds: Double?
+    /// Whether the times are missing although this machine has the device, because a short trial cannot predict them.
+    package var isSpeedUnknown = false
     /// The variants whose generation time is not included: custom models that have made no video yet.
     public var untimed: [String] = []
     /// Scoring time by network, slowest first.
@@ -123,18 +125,31 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
 
         // Estimate the times.
         guard triesDevice, Compute.current.hasDevice else { return }
+        do {
+            try estimateTimes(resolved, unmade, scoring, known: known, store: store)
+        } catch is MachineSpeed.Unknown {
+            isSpeedUnknown = true
+        }
+    }
+
+    /// Sets all times, or none if it throws.
+    private mutating func estimateTimes(
+        _ resolved: ResolvedPlan, _ unmade: VideosToMake, _ scoring: ScoringEstimate, known: [RunVideo],
+        store: Store?
+    ) throws {
         let machine = MachineSpeed()
         let timings = try known.isEmpty ? [:] : store?.seconds(ofStage: "generate") ?? [:]
         let seconds = try unmade.map { index, count in
             let measured = known.filter { $0.variantIndex == index }.compactMap { timings[$0.id] }
             return try Self.generationSeconds(of: count, variantIndex: index, resolved, measured, machine)
         }
+        let networks = try scoring.networks(on: machine)
+        scoringSeconds = try scoring.seconds(beside: networks, on: machine)
+        self.networks = networks
         generationSeconds = seconds.compactMap(\.self).reduce(Self.loadingSeconds(resolved, unmade), +)
         untimed = zip(unmade, seconds).filter { _, seconds in seconds == nil }.map { videos, _ in
-            plan.variants[videos.variantIndex].title
+            resolved.plan.variants[videos.variantIndex].title
         }
-        networks = try scoring.networks(on: machine)
-        scoringSeconds = try scoring.seconds(beside: networks, on: machine)
     }
 }
 
@@ -149,11 +164,15 @@ extension PlanEstimate {
             + "free some, or choose a smaller model or fewer metrics"
     }
 
-    /// Seconds to generate a video on this machine, from matrix products of the right size.
+    /// Seconds to generate a video on this machine, from matrix products of the right size; nil if they cannot tell.
     ///
     /// - Throws: `AcceleratorError` of a device that does not answer.
-    package static func seconds(of cost: GenerationCost) throws -> Double {
-        try MachineSpeed().seconds(for: operations(of: cost), Compute.current)
+    package static func seconds(of cost: GenerationCost) throws -> Double? {
+        do {
+            return try MachineSpeed().seconds(for: operations(of: cost), Compute.current)
+        } catch is MachineSpeed.Unknown {
+            return nil
+        }
     }
 
     /// Videos that the store has under the same keys, for samples that differ only in what generators do not read.
@@ -222,7 +241,10 @@ extension PlanEstimate {
     }
 
     /// Converts the cost of all stages of one video to the number of matrix-product operations that take the same time.
-    private static func operations(of cost: GenerationCost) -> Double {
+    ///
+    /// - Throws: `MachineSpeed.Unknown` for a small model on a device, which mostly waits for the host.
+    private static func operations(of cost: GenerationCost) throws -> Double {
+        if cost.smallUtilization != nil, Compute.current.device != .cpu { throw MachineSpeed.Unknown() }
         // A generated first frame is mostly the work of another U-Net.
         let firstFrame = cost.stages["first_frame"]?.operations ?? 0
         let denoising = Double(cost.forwards) * cost.necessaryFlopsPerForward + firstFrame
@@ -261,9 +283,11 @@ extension PlanEstimate {
             return writing + Double(count) * realClipSeconds
         }
         let compute = Compute.current.generating(isFullSize: resolved.sources[variantIndex].isFullSize)
-        return try resolved.sources[variantIndex].cost.map {
-            try machine.seconds(for: Double(count) * operations(of: $0), compute) + writing
-        }
+        guard let cost = resolved.sources[variantIndex].cost else { return nil }
+        let generating = try machine.seconds(for: Double(count) * operations(of: cost), compute)
+        // While a device generates, all threads are free to write the previous videos.
+        return compute.device == .cpu
+            ? generating + writing : max(generating, writing / Double(compute.threads))
     }
 
     /// The rows of an ablation or a grid share their weights, which are loaded once.

@@ -129,8 +129,10 @@ struct ScoringEstimate {
                 compute.releasesFloatWeights = false
                 if !operations.isWide { compute.tier = min(compute.tier, .avx2) }
                 let onCPU = compute.device == .cpu ? 0 : min(operations.onCPU, operations.count)
+                let onDevice = videos * (operations.count - onCPU)
+                if operations.isSmall, onDevice > 0, compute.device != .cpu { throw MachineSpeed.Unknown() }
                 let usual =
-                    try machine.seconds(for: videos * (operations.count - onCPU), compute)
+                    try machine.seconds(for: onDevice, launches: videos * operations.launches, compute)
                     + machine.seconds(for: videos * onCPU, compute.onCPU)
                 fewer += (1 - operations.spread.lowerBound) * usual
                 further += (operations.spread.upperBound - 1) * usual
@@ -174,13 +176,16 @@ struct ScoringEstimate {
 
     /// Returns the total seconds of scoring, including those of `networks`.
     func seconds(beside networks: [PlanEstimate.NetworkCost], on machine: MachineSpeed) throws -> Double {
-        var computing = networks.reduce(0) { $0 + $1.seconds }
+        let ofNetworks = networks.reduce(0) { $0 + $1.seconds }
         // Values of sets that no new video changes are there already.
-        guard unscored > 0 || workloads.contains(where: { $0.decoded > 0 }) else { return computing }
-        computing += try machine.seconds(for: setOperations, Compute.current.scoring.onCPU)
-        return try workloads.reduce(computing + unscored * Self.storingSeconds + reportSeconds) {
-            try $0 + $1.decodingSeconds(beside: computing, store)
+        guard unscored > 0 || workloads.contains(where: { $0.decoded > 0 }) else { return ofNetworks }
+        let ofSets = try machine.seconds(for: setOperations, Compute.current.scoring.onCPU)
+        let decoding = try workloads.reduce(0) {
+            try $0 + $1.decodingSeconds(beside: ofNetworks + ofSets, store)
         }
+        // A device computes while the CPU decodes the next videos.
+        let ofVideos = Compute.current.device == .cpu ? ofNetworks + decoding : max(ofNetworks, decoding)
+        return ofVideos + ofSets + unscored * Self.storingSeconds + reportSeconds
     }
 
     /// Operations for the values of sets with their errors and curves, which are some fifty distances each. They take a
