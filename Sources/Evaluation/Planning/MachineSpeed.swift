@@ -88,12 +88,18 @@ private struct DeviceSpeed {
     /// Networks reach about this fraction of the rate of large matrix products.
     private static let utilization = 0.33
 
-    /// Returns nil if the time of a trial does not follow from its work, as on a GPU that other programs keep busy.
+    /// Returns nil if the time of a trial does not follow from its work, as on a busy GPU, or if the trial does not fit.
     static func of(_ compute: Compute) throws -> DeviceSpeed? {
         let key = Key(device: compute.device, precision: compute.precision, usesTF32: compute.usesTF32)
         return try known.withLock { known in
             if let speed = known[key] { return speed }
-            let speed = try Compute.$current.withValue(compute, operation: measure)
+            let speed: DeviceSpeed?
+            do {
+                speed = try Compute.$current.withValue(compute, operation: measure)
+            } catch  where error.isOutOfDeviceMemory {
+                // The work itself may still fit, in smaller batches.
+                speed = nil
+            }
             known[key] = .some(speed)
             return speed
         }
@@ -104,12 +110,12 @@ private struct DeviceSpeed {
         let secondsPerLaunch = try time(rows: 8, width: 8, layers: tinyLayers) / Double(tinyLayers)
         let width = 2048
         let layers = 8
-        let rowCounts = [32, 512, 8192, 32_768]
+        let rowCounts = [256, 4096, 32_768]
         for rows in rowCounts {
             let seconds = try time(rows: rows, width: width, layers: layers)
             guard seconds > 0.02 || rows == rowCounts.last else { continue }
             let isBoundByProducts = seconds > 10 * Double(layers) * secondsPerLaunch
-            guard isBoundByProducts else { continue }
+            guard isBoundByProducts else { break }
             let operations = 2 * Double(layers * rows * width * width)
             return DeviceSpeed(
                 operationsPerSecond: utilization * operations / seconds, secondsPerLaunch: secondsPerLaunch)

@@ -14,7 +14,8 @@ import Tensor
 ///
 /// The stages run at the same time, except where they need the same device and it has no room for both. Then they take turns:
 /// a round of a few samples is generated, then scored, and so on; see `GenerationRounds`. To `rest` a model or metric means to
-/// free its memory. The workers are the processes of custom models. A bundled model is a built-in one, which runs in this process.
+/// free its memory. The workers are the processes of custom models. A bundled model is a built-in one, which runs in this
+/// process.
 ///
 /// Several processes may work on one run. Each claims a video in the database before it works on it, and skips the videos that
 /// others hold until it has nothing else to do.
