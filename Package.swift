@@ -136,7 +136,8 @@ let package = Package(
             name: "CKernels", path: "Sources/Compute/CKernels",
             cSettings: [.unsafeFlags(["-O2"], .when(configuration: .debug))]),
         .target(
-            name: "CONNXRuntime", path: "Sources/System/CONNXRuntime", linkerSettings: [.linkedLibrary("dl")]),
+            name: "CONNXRuntime", path: "Sources/System/CONNXRuntime", exclude: ["upstream/LICENSE"],
+            linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "COpenBLAS", path: "Sources/System/COpenBLAS"),
         .target(name: "CProcess", path: "Sources/System/CProcess"),
         .target(name: "CLocale", path: "Sources/System/CLocale"),
