@@ -63,6 +63,30 @@ struct PlacementTests {
         withExtendedLifetime(session) { #expect(runner.freeMemory == free) }
     }
 
+    @Test(arguments: [Precision.float32, .float16]) func graphsShareTheirWeights(_ precision: Precision)
+        throws
+    {
+        let width = 2048
+        let convolution = Convolution2D(
+            weight: Tensor([width, width, 3, 3], filledWith: 1), bias: nil, padding: .all(1))
+        let linear = Linear(weight: Tensor([8 * width, width], filledWith: 1), bias: nil)
+        func session(images: Int) throws -> any PreparedGraph {
+            let graph = try Graph(inputs: [[images, 2, 2, width]], isFused: true) {
+                [linear(convolution($0[0]))]
+            }
+            return try runner.prepare(graph, precision: precision)
+        }
+        try runner.open()
+        let before = try #require(runner.freeMemory)
+        let first = try session(images: 1)
+        let afterFirst = try #require(runner.freeMemory)
+        let second = try session(images: 2)
+        let afterSecond = try withExtendedLifetime((first, second)) { try #require(runner.freeMemory) }
+
+        let weightBytes = 17 * width * width * (precision == .float16 ? 2 : 4)
+        #expect((before - afterFirst) - (afterFirst - afterSecond) >= weightBytes)
+    }
+
     @Test func theDriverCountsTheGPUs() throws {
         let expected = ProcessInfo.processInfo.environment["STAND_IN_GPUS"].flatMap { Int($0) } ?? 1
         #expect(try CUDADriver.deviceCount() == expected)

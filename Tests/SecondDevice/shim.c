@@ -14,53 +14,18 @@
 #include <string.h>
 #include <sys/mman.h>
 
-// Positions in the tables `OrtApi` and `OrtModelEditorApi`, which never change between versions.
-enum {
-    CreateStatus = 0,
-    CreateEnvWithCustomLogger = 4,
-    Run = 9,
-    CreateTensorWithDataAsOrtValue = 49,
-    GetDimensionsCount = 61,
-    GetDimensions = 62,
-    GetTensorTypeAndShape = 65,
-    CreateMemoryInfo = 68,
-    CreateCpuMemoryInfo = 69,
-    ReleaseSession = 95,
-    ReleaseTensorTypeAndShapeInfo = 99,
-    GetAvailableProviders = 125,
-    ReleaseAvailableProviders = 126,
-    AddSessionConfigEntry = 130,
-    AddRunConfigEntry = 165,
-    UnregisterAllocator = 177,
-    AppendCUDAProvider = 204,
-    CreateCUDAProviderOptions = 205,
-    UpdateCUDAProviderOptions = 206,
-    ReleaseCUDAProviderOptions = 208,
-    CreateAndRegisterAllocatorV2 = 259,
-    GetModelEditorApi = 291,
-    RegisterExecutionProviderLibrary = 301,
-    GetEpDevices = 303,
-    AppendExecutionProviderV2 = 304,
-    EpDeviceName = 312,
-    ApiEntries = 318,
-};
-enum { CreateNode = 6, CreateGraph = 7, AddInitializerToGraph = 10, CreateSessionFromModel = 14, EditorEntries = 15 };
+#include "../../Sources/System/CONNXRuntime/upstream/onnxruntime_c_api.h"
 
-typedef struct {
-    void **(*api)(uint32_t version);
-    const char *(*version)(void);
-} ApiBase;
+static const OrtApiBase *real_base;
+static const OrtApi *real_api;
+static const OrtModelEditorApi *real_editor;
+static OrtApi shim_api;
+static OrtModelEditorApi shim_editor;
 
-static ApiBase *real_base;
-static void **real_api, **real_editor;
-static void *shim_api[ApiEntries], *shim_editor[EditorEntries];
-
-// Calls an entry of a table with the given parameter types. Most entries return a status, which is NULL for success.
-#define CALL(table, entry, types, ...) ((void *(*)types)table[entry])(__VA_ARGS__)
-#define TRY(call)                  \
-    do {                           \
-        void *status = (call);     \
-        if (status) return status; \
+#define TRY(call)                   \
+    do {                            \
+        OrtStatus *status = (call); \
+        if (status) return status;  \
     } while (0)
 
 // MARK: - NVIDIA's driver
@@ -78,6 +43,7 @@ static void *on_host(const void *address) {
 int cuInit(unsigned flags) { return 0; }
 int cudaSetDevice(int index) { return 0; }
 int cudaFree(void *block) { return 0; }
+int cudaStreamSynchronize(void *stream) { return 0; }
 
 int cuDeviceGetCount(int *count) {
     *count = 1;
@@ -106,39 +72,42 @@ int cudaMalloc(void **block, size_t bytes) {
 }
 
 int cudaMemcpy(void *target, const void *source, size_t bytes, int kind) {
-    memcpy(target, on_host(source), bytes);
+    memcpy(on_host(target), on_host(source), bytes);
     return 0;
 }
 
 // MARK: - The CUDA provider
 
-static void *succeed(void) { return NULL; }
+static OrtStatus *succeed(void) { return NULL; }
 
-static void *get_providers(char ***names, int *count) {
+static OrtStatus *get_providers(char ***names, int *count) {
     static char *providers[] = {"CUDAExecutionProvider", "CPUExecutionProvider"};
     *names = providers;
     *count = 2;
     return NULL;
 }
 
-static void *create_memory_info(const char *name, int allocator, int index, int type, void **result) {
-    return CALL(real_api, CreateCpuMemoryInfo, (int, int, void **), 0, 0, result);
+static OrtStatus *create_memory_info(const char *name, OrtAllocatorType allocator, int index, OrtMemType type, OrtMemoryInfo **result) {
+    return real_api->CreateCpuMemoryInfo(OrtDeviceAllocator, OrtMemTypeDefault, result);
 }
 
-static void *create_tensor(void *memory, void *data, size_t bytes, const int64_t *shape, size_t rank, int type, void **result) {
-    return CALL(real_api, CreateTensorWithDataAsOrtValue, (void *, void *, size_t, const int64_t *, size_t, int, void **),
-                memory, on_host(data), bytes, shape, rank, type, result);
+static OrtStatus *create_tensor(const OrtMemoryInfo *memory, void *data, size_t bytes, const int64_t *shape, size_t rank,
+                                ONNXTensorElementDataType type, OrtValue **result) {
+    return real_api->CreateTensorWithDataAsOrtValue(memory, on_host(data), bytes, shape, rank, type, result);
 }
 
 // Drops the settings that share CUDA's allocator and that forbid the CPU provider.
-static void *add_session_setting(void *options, const char *name, const char *value) {
+static OrtStatus *add_session_setting(OrtSessionOptions *options, const char *name, const char *value) {
     if (strstr(name, "allocator") || strstr(name, "fallback")) return NULL;
-    return CALL(real_api, AddSessionConfigEntry, (void *, const char *, const char *), options, name, value);
+    return real_api->AddSessionConfigEntry(options, name, value);
 }
 
 // MARK: - The plugin's faults
 
-// Names in the graph that this thread is building, each followed by a line break.
+// Of the graph that this thread is building.
+static __thread OrtGraph *graph;
+static __thread int64_t convolution_rank;
+// Names, each followed by a line break.
 static __thread char *faulty_nodes, *faulty_weights;
 
 static void add_name(char **list, const char *name) {
@@ -156,39 +125,72 @@ static bool has_name(const char *list, const char *name) {
     return false;
 }
 
-static void *create_graph(void **result) {
+static OrtStatus *create_graph(OrtGraph **result) {
     free(faulty_nodes);
     free(faulty_weights);
     faulty_nodes = faulty_weights = NULL;
-    return CALL(real_editor, CreateGraph, (void **), result);
+    TRY(real_editor->CreateGraph(result));
+    graph = *result;
+    return NULL;
 }
 
 // A convolution is wrong if the plugin reads its input channels in threes, such as 6, 9 or 18, and writes its outputs in fours.
 // A depth-wise one in three dimensions is accepted, and then fails when it runs.
-static void *add_constant(void *graph, const char *name, void *value, bool is_external) {
-    void *shape;
+static OrtStatus *add_constant(OrtGraph *graph, const char *name, OrtValue *value, bool is_external) {
+    OrtTensorTypeAndShapeInfo *shape;
     size_t rank;
     int64_t extents[5] = {0};
-    TRY(CALL(real_api, GetTensorTypeAndShape, (void *, void **), value, &shape));
-    TRY(CALL(real_api, GetDimensionsCount, (void *, size_t *), shape, &rank));
-    if (rank == 4 || rank == 5) TRY(CALL(real_api, GetDimensions, (void *, int64_t *, size_t), shape, extents, rank));
-    CALL(real_api, ReleaseTensorTypeAndShapeInfo, (void *), shape);
+    TRY(real_api->GetTensorTypeAndShape(value, &shape));
+    TRY(real_api->GetDimensionsCount(shape, &rank));
+    if (rank == 4 || rank == 5) TRY(real_api->GetDimensions(shape, extents, rank));
+    real_api->ReleaseTensorTypeAndShapeInfo(shape);
 
-    int64_t outputs = extents[0], inputs = extents[1];
+    int64_t outputs = extents[0], inputs = extents[rank == 5 ? 4 : 3];
     bool is_wrong = rank == 4 && outputs % 4 == 0 && inputs > 3 && inputs % 3 == 0 && inputs % 4 != 0;
     bool is_depthwise = rank == 5 && inputs == 1;
     if (is_wrong || is_depthwise) add_name(&faulty_weights, name);
-    return CALL(real_editor, AddInitializerToGraph, (void *, const char *, void *, bool), graph, name, value, is_external);
+    return real_editor->AddInitializerToGraph(graph, name, value, is_external);
+}
+
+static OrtStatus *create_attribute(const char *name, const void *data, int count, OrtOpAttrType type, OrtOpAttr **result) {
+    if (strcmp(name, "kernel_shape") == 0) convolution_rank = count + 2;
+    return real_api->CreateOpAttr(name, data, count, type, result);
+}
+
+static OrtStatus *create_transposition(const char *input, const char *output, bool to_planes, OrtNode **result) {
+    int64_t order[5] = {0}, last = convolution_rank - 1;
+    for (int64_t axis = 1; axis <= last; axis++) order[axis] = to_planes ? (axis == 1 ? last : axis - 1) : axis % last + 1;
+    OrtOpAttr *attribute;
+    TRY(real_api->CreateOpAttr("perm", order, convolution_rank, ORT_OP_ATTR_INTS, &attribute));
+    OrtStatus *status = real_editor->CreateNode("Transpose", "", output, &input, 1, &output, 1, &attribute, 1, result);
+    real_api->ReleaseOpAttr(attribute);
+    return status;
+}
+
+// Only the CUDA provider has NhwcConv, so it becomes a Conv between transpositions. The last of those is the result.
+static OrtStatus *create_convolution(const char *name, const char *const *inputs, size_t input_count, OrtOpAttr **attributes,
+                                     size_t attribute_count, OrtNode **result) {
+    char planes[3][256];
+    for (int index = 0; index < 3; index++) snprintf(planes[index], sizeof *planes, "%s.planes%d", name, index);
+    const char *planar_inputs[] = {planes[0], planes[1], input_count > 2 ? inputs[2] : NULL}, *output = planes[2];
+    OrtNode *node;
+    for (int index = 0; index < 2; index++) {
+        TRY(create_transposition(inputs[index], planes[index], true, &node));
+        TRY(real_editor->AddNodeToGraph(graph, node));
+    }
+    TRY(real_editor->CreateNode("Conv", "", output, planar_inputs, input_count, &output, 1, attributes, attribute_count, &node));
+    TRY(real_editor->AddNodeToGraph(graph, node));
+    if (has_name(faulty_weights, inputs[1])) add_name(&faulty_nodes, output);
+    return create_transposition(output, name, false, result);
 }
 
 // Attention is wrong by several percent, because its shader does not reset its sums.
-static void *create_node(const char *operation, const char *domain, const char *name, const char **inputs, size_t input_count,
-                         const char **outputs, size_t output_count, void **attributes, size_t attribute_count, void **result) {
-    bool is_faulty_convolution = strcmp(operation, "Conv") == 0 && has_name(faulty_weights, inputs[1]);
-    if (is_faulty_convolution || strcmp(operation, "MultiHeadAttention") == 0) add_name(&faulty_nodes, name);
-    return CALL(real_editor, CreateNode,
-                (const char *, const char *, const char *, void *, size_t, void *, size_t, void *, size_t, void **), operation,
-                domain, name, inputs, input_count, outputs, output_count, attributes, attribute_count, result);
+static OrtStatus *create_node(const char *operation, const char *domain, const char *name, const char *const *inputs,
+                              size_t input_count, const char *const *outputs, size_t output_count, OrtOpAttr **attributes,
+                              size_t attribute_count, OrtNode **result) {
+    if (strcmp(operation, "NhwcConv") == 0) return create_convolution(name, inputs, input_count, attributes, attribute_count, result);
+    if (strcmp(operation, "MultiHeadAttention") == 0) add_name(&faulty_nodes, name);
+    return real_editor->CreateNode(operation, domain, name, inputs, input_count, outputs, output_count, attributes, attribute_count, result);
 }
 
 // MARK: - Sessions on the plugin
@@ -196,96 +198,99 @@ static void *create_node(const char *operation, const char *domain, const char *
 // The plugin crashes if several threads use it.
 static pthread_mutex_t plugin_lock = PTHREAD_MUTEX_INITIALIZER;
 
-static void *create_environment(void *log, void *state, int level, const char *id, void **result) {
-    TRY(CALL(real_api, CreateEnvWithCustomLogger, (void *, void *, int, const char *, void **), log, state, level, id, result));
-    return CALL(real_api, RegisterExecutionProviderLibrary, (void *, const char *, const char *), *result, "webgpu",
-                getenv("SHIM_PLUGIN"));
+static OrtStatus *create_environment(OrtLoggingFunction log, void *state, OrtLoggingLevel level, const char *id, OrtEnv **result) {
+    TRY(real_api->CreateEnvWithCustomLogger(log, state, level, id, result));
+    return real_api->RegisterExecutionProviderLibrary(*result, "webgpu", getenv("SHIM_PLUGIN"));
 }
 
-static void *append_plugin(void *environment, void *options) {
+static OrtStatus *append_plugin(OrtEnv *environment, OrtSessionOptions *options) {
     const char *option = "forceCpuNodeNames", *value = faulty_nodes;
     size_t option_count = getenv("SHIM_AVOID_FAULTS") && faulty_nodes ? 1 : 0;
 
-    void **devices;
+    const OrtEpDevice *const *devices;
     size_t count;
-    TRY(CALL(real_api, GetEpDevices, (void *, void ***, size_t *), environment, &devices, &count));
+    TRY(real_api->GetEpDevices(environment, &devices, &count));
     for (size_t index = 0; index < count; index++) {
-        if (!strstr(CALL(real_api, EpDeviceName, (void *), devices[index]), "WebGpu")) continue;
-        return CALL(real_api, AppendExecutionProviderV2, (void *, void *, void **, size_t, const char **, const char **, size_t),
-                    options, environment, devices + index, 1, &option, &value, option_count);
+        if (!strstr(real_api->EpDevice_EpName(devices[index]), "WebGpu")) continue;
+        return real_api->SessionOptionsAppendExecutionProvider_V2(options, environment, devices + index, 1, &option, &value, option_count);
     }
-    return CALL(real_api, CreateStatus, (int, const char *), 1, "the WebGPU plugin found no adapter");
+    return real_api->CreateStatus(ORT_FAIL, "the WebGPU plugin found no adapter");
 }
 
-static void *create_session(void *environment, void *model, void *options, void **result) {
+static OrtStatus *create_session(const OrtEnv *environment, const OrtModel *model, const OrtSessionOptions *options, OrtSession **result) {
     pthread_mutex_lock(&plugin_lock);
-    void *status = append_plugin(environment, options);
-    if (!status) {
-        status = CALL(real_editor, CreateSessionFromModel, (void *, void *, void *, void **), environment, model, options, result);
-    }
+    OrtStatus *status = append_plugin((OrtEnv *)environment, (OrtSessionOptions *)options);
+    if (!status) status = real_editor->CreateSessionFromModel(environment, model, options, result);
     pthread_mutex_unlock(&plugin_lock);
     return status;
 }
 
-static void *run(void *session, void *options, const char **input_names, void **inputs, size_t input_count,
-                 const char **output_names, size_t output_count, void **outputs) {
+static OrtStatus *run(OrtSession *session, const OrtRunOptions *options, const char *const *input_names, const OrtValue *const *inputs,
+                      size_t input_count, const char *const *output_names, size_t output_count, OrtValue **outputs) {
     pthread_mutex_lock(&plugin_lock);
-    void *status = CALL(real_api, Run, (void *, void *, void *, void *, size_t, void *, size_t, void **), session, options,
-                        input_names, inputs, input_count, output_names, output_count, outputs);
+    OrtStatus *status = real_api->Run(session, options, input_names, inputs, input_count, output_names, output_count, outputs);
     pthread_mutex_unlock(&plugin_lock);
     return status;
 }
 
-static void release_session(void *session) {
+static void release_session(OrtSession *session) {
     pthread_mutex_lock(&plugin_lock);
-    CALL(real_api, ReleaseSession, (void *), session);
+    real_api->ReleaseSession(session);
     pthread_mutex_unlock(&plugin_lock);
 }
 
 // MARK: - ONNX Runtime's tables
 
-static void **get_editor(void) { return shim_editor; }
+static const OrtModelEditorApi *get_editor(void) { return &shim_editor; }
 
-static void **get_api(uint32_t version) {
-    real_api = real_base->api(version);
+static const OrtApi *get_api(uint32_t version) {
+    real_api = real_base->GetApi(version);
     if (!real_api) return NULL;
-    real_editor = ((void **(*)(void))real_api[GetModelEditorApi])();
-    memcpy(shim_api, real_api, sizeof shim_api);
-    memcpy(shim_editor, real_editor, sizeof shim_editor);
+    real_editor = real_api->GetModelEditorApi();
+    shim_api = *real_api;
+    shim_editor = *real_editor;
 
-    const int only_for_cuda[] = {
-        ReleaseAvailableProviders, CreateCUDAProviderOptions,    UpdateCUDAProviderOptions, ReleaseCUDAProviderOptions,
-        AppendCUDAProvider,        CreateAndRegisterAllocatorV2, UnregisterAllocator,       AddRunConfigEntry,
-    };
-    for (size_t index = 0; index < sizeof only_for_cuda / sizeof(int); index++) shim_api[only_for_cuda[index]] = succeed;
-    shim_api[GetAvailableProviders] = get_providers;
-    shim_api[CreateMemoryInfo] = create_memory_info;
-    shim_api[CreateTensorWithDataAsOrtValue] = create_tensor;
-    shim_api[AddSessionConfigEntry] = add_session_setting;
-    shim_api[CreateEnvWithCustomLogger] = create_environment;
-    shim_api[Run] = run;
-    shim_api[ReleaseSession] = release_session;
-    shim_api[GetModelEditorApi] = get_editor;
-    shim_editor[CreateGraph] = create_graph;
-    shim_editor[AddInitializerToGraph] = add_constant;
-    shim_editor[CreateNode] = create_node;
-    shim_editor[CreateSessionFromModel] = create_session;
-    return shim_api;
+    // These are only for CUDA.
+    shim_api.ReleaseAvailableProviders = (void *)succeed;
+    shim_api.CreateCUDAProviderOptions = (void *)succeed;
+    shim_api.UpdateCUDAProviderOptions = (void *)succeed;
+    shim_api.ReleaseCUDAProviderOptions = (void *)succeed;
+    shim_api.SessionOptionsAppendExecutionProvider_CUDA_V2 = (void *)succeed;
+    shim_api.CreateAndRegisterAllocatorV2 = (void *)succeed;
+    shim_api.UnregisterAllocator = (void *)succeed;
+    shim_api.AddInitializer = (void *)succeed;
+    shim_api.AddRunConfigEntry = (void *)succeed;
+
+    shim_api.GetAvailableProviders = get_providers;
+    shim_api.CreateMemoryInfo = create_memory_info;
+    shim_api.CreateTensorWithDataAsOrtValue = create_tensor;
+    shim_api.AddSessionConfigEntry = add_session_setting;
+    shim_api.CreateEnvWithCustomLogger = create_environment;
+    shim_api.CreateOpAttr = create_attribute;
+    shim_api.Run = run;
+    shim_api.ReleaseSession = release_session;
+    shim_api.GetModelEditorApi = get_editor;
+    shim_editor.CreateGraph = create_graph;
+    shim_editor.AddInitializerToGraph = add_constant;
+    shim_editor.CreateNode = create_node;
+    shim_editor.CreateSessionFromModel = create_session;
+    return &shim_api;
 }
 
-ApiBase *OrtGetApiBase(void) {
+const OrtApiBase *OrtGetApiBase(void) {
     void *runtime = dlopen(getenv("SHIM_RUNTIME"), RTLD_NOW);
     if (!runtime) {
         fprintf(stderr, "%s\n", dlerror());
         abort();
     }
-    real_base = ((ApiBase * (*)(void)) dlsym(runtime, "OrtGetApiBase"))();
+    __typeof__(OrtGetApiBase) *get_real_base = dlsym(runtime, "OrtGetApiBase");
+    real_base = get_real_base();
 
     int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE;
     device_memory = mmap(NULL, memory_size, PROT_NONE, flags, -1, 0);
     host_memory = mmap(NULL, memory_size, PROT_READ | PROT_WRITE, flags, -1, 0);
 
-    static ApiBase base;
-    base = (ApiBase){get_api, real_base->version};
+    static OrtApiBase base;
+    base = (OrtApiBase){get_api, real_base->GetVersionString};
     return &base;
 }

@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-// Places in the tables of version 22 of the interface, as in onnx_runtime.c.
+// Places in the tables of version 22 of the interface; see onnxruntime_c_api.h.
 enum { Run = 9, CreateTensorWithData = 49, GetModelEditorApi = 291, api_entries = 293 };
 enum { CreateSessionFromModel = 14, editor_entries = 15 };
 

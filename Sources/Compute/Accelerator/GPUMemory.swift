@@ -6,47 +6,70 @@ import Tensor
 ///
 /// Blocks are reused, because freeing one waits for all work on the GPU, also that for other videos.
 final class GPUMemory: Sendable {
-    private final class Block: DeviceMemory, @unchecked Sendable {
+    /// An allocation, which is freed with this object.
+    final class Block: DeviceMemory, @unchecked Sendable {
         let address: UnsafeMutableRawPointer
+        private let gpu: Int32
+
+        fileprivate init(_ address: UnsafeMutableRawPointer, gpu: Int32) {
+            self.address = address
+            self.gpu = gpu
+        }
+
+        deinit { ox_gpu_release(gpu, address) }
+
+        func read(from address: UnsafeRawPointer, into tensor: Tensor) throws {
+            guard ox_gpu_read(gpu, address, tensor.pointer, 4 * tensor.count) else {
+                throw AcceleratorError.refused(device: "cuda:\(gpu)", reason: "its memory cannot be read")
+            }
+        }
+
+        func write(_ source: UnsafeRawPointer, bytes: Int, at offset: Int) throws {
+            guard ox_gpu_write(gpu, source, address + offset, bytes) else {
+                throw AcceleratorError.refused(device: "cuda:\(gpu)", reason: "its memory cannot be written")
+            }
+        }
+    }
+
+    /// The use of a block by one tensor.
+    private final class Loan: DeviceMemory {
+        private let block: Block
         private let bytes: Int
         private let owner: GPUMemory
 
-        init(_ address: UnsafeMutableRawPointer, bytes: Int, owner: GPUMemory) {
-            self.address = address
+        init(_ block: Block, bytes: Int, owner: GPUMemory) {
+            self.block = block
             self.bytes = bytes
             self.owner = owner
         }
 
-        func read(from address: UnsafeRawPointer, into tensor: Tensor) throws {
-            guard ox_gpu_read(owner.gpu, address, tensor.pointer, 4 * tensor.count) else {
-                throw AcceleratorError.refused(
-                    device: "cuda:\(owner.gpu)", reason: "its memory cannot be read")
-            }
-        }
+        deinit { owner.idle.withLock { [block, bytes] in $0[bytes, default: []].append(block) } }
 
-        deinit { owner.idle.withLock { $0[bytes, default: []].append(UInt(bitPattern: address)) } }
+        var address: UnsafeMutableRawPointer { block.address }
+
+        func read(from address: UnsafeRawPointer, into tensor: Tensor) throws {
+            try block.read(from: address, into: tensor)
+        }
     }
 
-    let gpu: Int32
-    /// Addresses by the size of their blocks.
-    private let idle = Mutex<[Int: [UInt]]>([:])
+    let gpu: Int
+    /// By their size.
+    private let idle = Mutex<[Int: [Block]]>([:])
 
-    init(gpu: Int) { self.gpu = Int32(gpu) }
+    init(gpu: Int) { self.gpu = gpu }
 
-    deinit {
-        for address in idle.withLock({ Array($0.values.joined()) }) {
-            ox_gpu_release(gpu, UnsafeMutableRawPointer(bitPattern: address))
+    static func block(on gpu: Int, bytes: Int) throws -> Block {
+        guard let address = ox_gpu_allocate(Int32(gpu), bytes) else {
+            throw AcceleratorError.refused(device: "cuda:\(gpu)", reason: "out of memory for \(bytes) bytes")
         }
+        return Block(address, gpu: Int32(gpu))
     }
 
     /// An uninitialised tensor.
     func tensor(_ shape: [Int]) throws -> Tensor {
         let bytes = 4 * shape.reduce(1, *)
-        let reused = idle.withLock { $0[bytes]?.popLast() }.flatMap(UnsafeMutableRawPointer.init(bitPattern:))
-        guard let address = reused ?? ox_gpu_allocate(gpu, bytes) else {
-            throw AcceleratorError.refused(device: "cuda:\(gpu)", reason: "out of memory for \(bytes) bytes")
-        }
-        return Tensor(shape, on: Block(address, bytes: bytes, owner: self))
+        let block = try idle.withLock { $0[bytes]?.popLast() } ?? Self.block(on: gpu, bytes: bytes)
+        return Tensor(shape, on: Loan(block, bytes: bytes, owner: self))
     }
 }
 

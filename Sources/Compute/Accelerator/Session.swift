@@ -9,6 +9,8 @@ final class Session: PreparedGraph, @unchecked Sendable {
     private let (inputs, outputs): ([Graph.End], [Graph.End])
     /// Weights that the session reads where they are.
     private let held: [Tensor]
+    /// nil for a graph that runs as it was recorded.
+    private let rewritten: RewrittenGraph?
     /// The pool that gives its memory back after every run; nil to keep it.
     private let shrunkPool: String?
     /// nil on the CPU.
@@ -45,38 +47,50 @@ final class Session: PreparedGraph, @unchecked Sendable {
             gpuMemory = nil
             turn = nil
         }
+        let isProcessor = accelerator.target == .processor
+        rewritten = try gpuMemory.map { try RewrittenGraph(graph, gpu: $0.gpu, isHalf: isHalf) }
+        let nodes = rewritten?.nodes ?? graph.nodes
+        let read = Set(nodes.flatMap(\.inputs))
+        let constants = (graph.constants + (rewritten?.constants ?? [])).filter { read.contains($0.name) }
+        let shared = rewritten?.sharedConstants ?? []
+        let memory = CMemory()
+        defer { withExtendedLifetime(memory) {} }
+        var sharedTensors = shared.map { memory.tensor($0, isHalf: isHalf) }
         var target: OpaquePointer?
         try attempt(ox_graph_create(try ONNXRuntime.shared().library, &target))
         do {
-            held = try graph.constants.compactMap { name, value in
+            held = try constants.compactMap { name, value in
                 let numbers = ConstantNumbers(value, isHalf: isHalf)
                 try attempt(numbers.add(to: target!, as: name), "\(name): ")
                 return numbers.tensor
             }
-            for node in isHalf ? Self.casting(graph) : graph.nodes {
+            // The graph needs their shapes. Nothing reads their numbers there, because the session's settings replace them.
+            for index in shared.indices {
+                try attempt(ox_graph_constant(target, shared[index].name, &sharedTensors[index], 0))
+            }
+            for node in isHalf ? Self.casting(nodes, of: graph) : nodes {
                 try attempt(Self.add(node, to: target!), "\(node.output): ")
             }
-            let memory = CMemory()
-            try withExtendedLifetime(memory) {
-                try attempt(
-                    ox_graph_ends(
-                        target, memory.names(graph.inputs), memory.tensors(graph.inputs), graph.inputs.count,
-                        memory.names(graph.outputs), memory.tensors(graph.outputs), graph.outputs.count))
-            }
+            try attempt(
+                ox_graph_ends(
+                    target, memory.names(graph.inputs), memory.tensors(graph.inputs), graph.inputs.count,
+                    memory.names(graph.outputs),
+                    memory.tensors(graph.outputs), graph.outputs.count))
         } catch {
             ox_graph_destroy(target)
             throw error
         }
         let options = accelerator.options(usesTensorCores: isHalf || graph.allowsTF32, isLarge: isLarge)
-        let (memory, isProcessor) = (CMemory(), accelerator.target == .processor)
         var settings = ox_settings(
             threads: Int32(Compute.current.threads), optimization: isProcessor ? 2 : 99,
-            provider: isProcessor ? nil : memory.text("CUDA"), gpu: gpuMemory?.gpu ?? 0,
+            provider: isProcessor ? nil : memory.text("CUDA"), gpu: Int32(gpuMemory?.gpu ?? 0),
             shares_pool: sharedPool != nil,
             option_names: memory.texts(options.map(\.name)),
-            option_values: memory.texts(options.map(\.value)), option_count: options.count)
+            option_values: memory.texts(options.map(\.value)), option_count: options.count,
+            shared_names: memory.texts(shared.map(\.name)),
+            shared: memory.copy(sharedTensors), shared_count: shared.count)
         var session: OpaquePointer?
-        try withExtendedLifetime(memory) { try attempt(ox_session_create(target, &settings, &session)) }
+        try attempt(ox_session_create(target, &settings, &session))
         self.session = session!
     }
 
@@ -95,7 +109,8 @@ final class Session: PreparedGraph, @unchecked Sendable {
             try check(
                 ox_session_run(
                     session, memory.names(self.inputs), memory.tensors(self.inputs, over: inputs),
-                    inputs.count, memory.names(outputs), memory.tensors(outputs, over: results),
+                    inputs.count, memory.names(outputs),
+                    memory.tensors(outputs, over: results),
                     outputs.count, shrunkPool.map(memory.text))
             ) { .refused(device: device, reason: $0) }
         }
@@ -103,7 +118,7 @@ final class Session: PreparedGraph, @unchecked Sendable {
     }
 
     /// The nodes of a graph that computes in Float16 between inputs and outputs of Float32.
-    private static func casting(_ graph: Graph) -> [Graph.Node] {
+    private static func casting(_ nodes: [Graph.Node], of graph: Graph) -> [Graph.Node] {
         let (single, half) = (1, 10)
         func cast(_ input: String, to type: Int, _ output: String) -> Graph.Node {
             Graph.Node(
@@ -112,7 +127,7 @@ final class Session: PreparedGraph, @unchecked Sendable {
         }
         let (inputs, outputs) = (Set(graph.inputs.map(\.name)), Set(graph.outputs.map(\.name)))
         return graph.inputs.map { cast($0.name, to: half, $0.name + ".half") }
-            + graph.nodes.map { node in
+            + nodes.map { node in
                 let sources = node.inputs.map { inputs.contains($0) ? $0 + ".half" : $0 }
                 if outputs.contains(node.output) { return cast(sources[0], to: single, node.output) }
                 return Graph.Node(
@@ -167,55 +182,6 @@ private struct ConstantNumbers {
                 type: type, shape: shape.baseAddress, rank: shape.count, data: data, bytes: bytes,
                 is_on_gpu: false)
             return ox_graph_constant(graph, name, &value, tensor == nil ? 1 : 0)
-        }
-    }
-}
-
-/// What C reads, for as long as this lives.
-private final class CMemory {
-    private var blocks: [UnsafeMutableRawPointer] = []
-
-    deinit { for block in blocks { free(block) } }
-
-    func copy<Element>(_ elements: [Element]) -> UnsafePointer<Element> {
-        let bytes = elements.count * MemoryLayout<Element>.stride
-        let block = malloc(max(1, bytes))!
-        blocks.append(block)
-        elements.withUnsafeBytes {
-            UnsafeMutableRawBufferPointer(start: block, count: bytes).copyMemory(from: $0)
-        }
-        return UnsafePointer(block.assumingMemoryBound(to: Element.self))
-    }
-
-    func text(_ text: String) -> UnsafePointer<CChar> { copy(Array(text.utf8CString)) }
-
-    func texts(_ texts: [String]) -> UnsafePointer<UnsafePointer<CChar>?> {
-        copy(texts.map { Optional(text($0)) })
-    }
-
-    func names(_ ends: [Graph.End]) -> UnsafePointer<UnsafePointer<CChar>?> { texts(ends.map(\.name)) }
-
-    /// - Parameter values: the memory that inputs or outputs read or fill, which the caller keeps.
-    func tensors(_ ends: [Graph.End], over values: [Tensor]? = nil) -> UnsafePointer<ox_tensor> {
-        copy(
-            ends.enumerated().map { index, end in
-                ox_tensor(
-                    type: end.holdsBytes ? OX_UINT8 : OX_FLOAT, shape: copy(end.shape.map(Int64.init)),
-                    rank: end.shape.count,
-                    data: values?[index].address, bytes: (end.holdsBytes ? 1 : 4) * end.shape.reduce(1, *),
-                    is_on_gpu: values?[index].isOnDevice ?? false)
-            })
-    }
-
-    func attribute(_ name: String, _ value: Graph.Attribute) -> ox_attribute {
-        func made<Element>(_ type: ox_attribute_type, _ elements: [Element]) -> ox_attribute {
-            ox_attribute(name: text(name), type: type, data: copy(elements), count: Int32(elements.count))
-        }
-        return switch value {
-        case .integer(let number): made(OX_INTEGER, [Int64(number)])
-        case .integers(let list): made(OX_INTEGERS, list.map(Int64.init))
-        case .real(let number): made(OX_REAL, [number])
-        case .text(let text): made(OX_TEXT, Array(text.utf8))
         }
     }
 }

@@ -124,6 +124,8 @@ final class TensorStorage: @unchecked Sendable {
     let content: Content
     /// Parts of it that were converted to Float16, by their elements.
     let halves = Mutex<[Range<Int>: TensorStorage]>([:])
+    /// Parts of it that were uploaded to devices.
+    let deviceCopies = Mutex<[DeviceCopy.Key: DeviceCopy]>([:])
 
     /// What the tensor stands for while a network is recorded; there are no numbers then.
     var value: RecordedValue? {

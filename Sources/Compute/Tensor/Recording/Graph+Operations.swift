@@ -210,8 +210,11 @@ extension Graph {
             "pads": .integers(window.before + window.after),
         ]
         attributes["group"] = groups.map { .integer($0) }
-        return add(operation, [planes] + others, shape: [x.shape[0], channels] + outputs, attributes)
-            .transposed([0] + Array(2...places + 1) + [1])
+        let y = add(operation, [planes] + others, shape: [x.shape[0], channels] + outputs, attributes)
+        let node = nodes[nodes.count - 1]
+        let result = y.transposed([0] + Array(2...places + 1) + [1])
+        if operation == "Conv" { convolutions[name(of: result)] = (name(of: x), node) }
+        return result
     }
 
     /// A convolution of `[N, places…, C]` with a weight `[O, C, taps…]`.

@@ -55,6 +55,8 @@ package final class Graph: @unchecked Sendable {
     package private(set) var inputs: [End] = []
     /// Each is the result of the node of the same name.
     package private(set) var outputs: [End] = []
+    /// By the name of their channels-last result: the channels-last input, and the node that computes with planes.
+    package internal(set) var convolutions: [String: (input: String, node: Node)] = [:]
     /// Elements of the largest input or result.
     package private(set) var largestTensor = 0
     /// GPU kernels count elements in 32 bits, and some compute only a part of a larger tensor without any error.

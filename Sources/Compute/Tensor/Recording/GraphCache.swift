@@ -80,6 +80,7 @@ final class GraphCache: Sendable {
     private static func emptyAllCaches() {
         let caches = cachesInUse.withLock { $0.compactMap(\.cache) }
         for cache in caches { cache.recordings.withLock { $0 = [] } }
+        DeviceCopy.releaseAll()
     }
 
     private func recording(for key: Key, _ runner: any GraphRunner, _ body: ([Tensor]) throws -> [Tensor])

@@ -86,7 +86,7 @@ extension Tensor {
         return UnsafeMutableRawPointer(converted.base)
     }
 
-    private func convertedToHalfPrecision() -> TensorStorage {
+    func convertedToHalfPrecision() -> TensorStorage {
         let result = TensorStorage(count: (count + 1) / 2)
         let tier = Compute.current.tier.rawValue
         Parallel.ranges(count, grain: 1 << 16) { range in

@@ -71,6 +71,8 @@ void *ox_gpu_allocate(int index, size_t bytes);
 void ox_gpu_release(int index, void *block);
 /// Copies from a GPU's memory to main memory. Returns whether that worked.
 _Bool ox_gpu_read(int index, const void *source, void *target, size_t bytes);
+/// The same in the other direction. The bytes have arrived when it returns.
+_Bool ox_gpu_write(int index, const void *source, void *target, size_t bytes);
 
 /// Whether a message of ONNX Runtime, CUDA, cuBLAS or cuDNN means that memory has run out.
 _Bool ox_is_out_of_memory(const char *message);
@@ -105,6 +107,10 @@ typedef struct {
     const char *const *option_names;
     const char *const *option_values;
     size_t option_count;
+    /// Constants of the graph that are in the provider's memory already, and outlive the session. It makes no copy of these.
+    const char *const *shared_names;
+    const ox_tensor *shared;
+    size_t shared_count;
 } ox_settings;
 
 /// Makes a session of the graph, which is used up, also by a failure.
