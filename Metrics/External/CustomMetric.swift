@@ -105,10 +105,8 @@ package final class CustomMetric: Metric {
                 sha256: about.hash(revision: revision, options: options)))
     }
 
-    /// What the user and the readers of a report should know of its scores.
-    package var warnings: [String] {
-        (worker.description.warnings ?? []).map { "\(worker.description.name): \($0)" }
-    }
+    /// The warnings in the script's own words.
+    package var scriptWarnings: [String] { worker.description.namedWarnings }
 
     /// `Motion quality` as `motion_quality@external`.
     package static func id(_ name: String) -> String {

@@ -7,7 +7,7 @@ import Statistics
 /// choice of the variants and metrics to show. A cell's *remarks* are what is printed with its number, such as its interval. A
 /// metric is *saturated* if all variants are stuck at one end of its range.
 final class ReportContext {
-    /// The report with the names and the rounding that tables show.
+    /// The report with the names and the rounding that tables show. Pages get published, so it has no message of a script.
     let report: Report
     let content: ReportContent
     /// The charts are drawn on first use, because the terminal needs none.
@@ -40,7 +40,7 @@ final class ReportContext {
         let whole = report.withAllVariants
         comparesVariants =
             !whole.content.variants.variedComponents.isEmpty || !whole.design.variedSettings.isEmpty
-        let report = report.titled
+        let report = report.titled.withoutScriptMessages
         self.report = report
         content = report.content
         grid = report.grid

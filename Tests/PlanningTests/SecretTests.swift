@@ -56,7 +56,7 @@ import Workers
             "429 for https://example.invalid/v1?alt=json&key=unknown1 today",
             "429 for https://example.invalid/v1?*** today"
         ),
-        ("['run', '--api-key', 'never-exported']", "['run', '--api-key', '***']"),
+        ("(https://example.invalid/a?download&sig=ab(cd)ef,gh12).", "(https://example.invalid/a?***)."),
         ("short in /dev/null with watercolor", "short in /dev/null with watercolor"),
         (
             "Missing key: decoder.weight at /a?download=true",
@@ -84,6 +84,12 @@ import Workers
     @Test(arguments: [("auth", "sk-0123456789"), ("header", "Bearer abc-0123456789.defghij")])
     func aKeyIsFoundUnderAnUnusualName(name: String, value: String) {
         #expect(Secrets.found(inOption: name, value: value).map(value.hasSuffix) == [true])
+    }
+
+    @Test(arguments: ["sig=abcdefgh[1]'rest", "download&sig=abcdefgh", "sig=abcdefgh rest"])
+    func aLinkIsMaskedToTheEndOfItsValue(query: String) {
+        let link = "https://example.invalid/a?"
+        #expect(Secrets.maskingLinks(inValue: link + query) == link + Secrets.mask)
     }
 
     @Test func aShortSecretIsMaskedOnlyAsAWholeValue() {

@@ -24,7 +24,7 @@ struct OpeningTests {
         let before = try Data(contentsOf: URL(fileURLWithPath: scratch.store))
         let error: StoreError =
             number > 17
-            ? .newerVersion(path: scratch.store, supported: 24, found: number)
+            ? .newerVersion(path: scratch.store, supported: 25, found: number)
             : .notAStore(path: scratch.store, found: "a database from before version 0.1.0")
         #expect(throws: error) { _ = try Store(path: scratch.store) }
         #expect(try Data(contentsOf: URL(fileURLWithPath: scratch.store)) == before)
@@ -216,7 +216,7 @@ struct OpeningTests {
             for _ in 0..<6 { group.addTask { try Store(path: path).rows("PRAGMA user_version") } }
             return try await group.reduce(into: [[String]]()) { $0.append($1) }
         }
-        #expect(versions == Array(repeating: ["24"], count: 6))
+        #expect(versions == Array(repeating: ["25"], count: 6))
     }
 
     @Test("Many who make one store at once get the same one")

@@ -9,7 +9,7 @@ struct SchemaTests {
         let scratch = try Scratch()
         let store = try Store(path: scratch.store)
         #expect(try store.rows("PRAGMA application_id") == ["1228035650"])
-        #expect(try store.rows("PRAGMA user_version") == ["24"])
+        #expect(try store.rows("PRAGMA user_version") == ["25"])
         #expect(try store.rows("PRAGMA journal_mode") == ["\"delete\""])
         #expect(try store.rows("PRAGMA foreign_keys") == ["1"])
         let loose = try store.rows(

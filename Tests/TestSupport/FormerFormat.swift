@@ -1,8 +1,6 @@
 /// SQL that takes a new database back to an earlier format.
 package enum FormerFormat {
     package static let runs = """
-        DROP INDEX failed_video;
-        DROP INDEX failed_score;
         UPDATE grdb_migrations SET identifier = '21-runs';
         PRAGMA user_version = 22;
         """

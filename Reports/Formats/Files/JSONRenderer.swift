@@ -68,6 +68,7 @@ package struct JSONRenderer: Sendable {
         let ranking = report.ranking?.variants
         let defects = report.aggregates.defects.found
         var short = report.content
+        short.notes += short.scriptWarnings
         short.scores = []
         short.curves = []
         short.timelines = []

@@ -153,6 +153,13 @@ public struct Report: Sendable {
         return report
     }
 
+    /// The report without anything that a custom model or metric has said.
+    package var withoutScriptMessages: Report {
+        var report = self
+        report.content = content.withoutScriptMessages
+        return report
+    }
+
     /// The name under which the variant with a title is shown.
     package func shownName(_ title: String) -> String {
         content.variant(called: title)?.shown(title) ?? title

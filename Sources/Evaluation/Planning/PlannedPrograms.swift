@@ -9,8 +9,10 @@ package struct PlannedProgram: Sendable, Hashable, Codable {
     package var key: String
     /// The notes for the report.
     package var notes: [String]
+    /// The warnings in the script's own words, or nil if it gave none. In a bundle the list is empty.
+    package var scriptWarnings: [String]?
 
-    private enum CodingKeys: String, CodingKey { case user, key, notes }
+    private enum CodingKeys: String, CodingKey { case user, key, notes, scriptWarnings }
 }
 
 extension ResolvedPlan {
@@ -21,7 +23,8 @@ extension ResolvedPlan {
         package var code: ProgramCode
         /// The word for its results in messages: `videos` or `scores`.
         package var results: String
-        var warnings: [String]
+        var warnings: [String] = []
+        var scriptWarnings: [String]
 
         /// The name that the script gives itself, which all its variants share.
         package var name: String { code.settings["name"] ?? user }
@@ -45,11 +48,14 @@ extension ResolvedPlan {
     package var programs: [Program] {
         let models = sources.compactMap { source in
             source.custom.map {
-                Program(user: source.variant.id, code: $0.code, results: "videos", warnings: $0.warnings)
+                Program(
+                    user: source.variant.id, code: $0.code, results: "videos", warnings: $0.warnings,
+                    scriptWarnings: $0.scriptWarnings)
             }
         }
         let metrics = customMetrics.map {
-            Program(user: $0.descriptor.id, code: $0.code, results: "scores", warnings: $0.warnings)
+            Program(
+                user: $0.descriptor.id, code: $0.code, results: "scores", scriptWarnings: $0.scriptWarnings)
         }
         return models + metrics
     }
@@ -62,13 +68,17 @@ extension ResolvedPlan {
     }
 
     var plannedPrograms: [PlannedProgram]? {
-        let planned = programs.map { PlannedProgram(user: $0.user, key: $0.code.key, notes: $0.notes) }
+        let planned = programs.map { program in
+            PlannedProgram(
+                user: program.user, key: program.code.key, notes: program.notes,
+                scriptWarnings: program.scriptWarnings.isEmpty ? nil : program.scriptWarnings)
+        }
         return planned.isEmpty ? nil : planned
     }
 
     /// The warnings about scripts that are shown before the first video.
     package var programWarnings: [String] {
-        programs.flatMap(\.notes).uniqued()
+        programs.flatMap { $0.scriptWarnings + $0.notes }.uniqued()
     }
 
     /// Names the files that were edited while processes went on with the old ones.

@@ -263,7 +263,7 @@ extension LiveView {
                 \(picture)<div>\(HTMLText.escaped(video.key.name))</div><dl>\(scores.joined())</dl></div>
                 """
         }
-        let problems = status.report.content.failureGroups.map { group -> [Span] in
+        let problems = status.report.content.withoutScriptMessages.failureGroups.map { group -> [Span] in
             let videos = group.videos.isEmpty ? "" : " (\(group.names(atMost: 5)))"
             return [
                 .text(

@@ -134,9 +134,10 @@ extension ExternalGenerator {
         guard let answer = try reply.answers[place]?.get() else {
             throw reply.failure ?? wrong("an answer", "none")
         }
-        guard let path = answer.video ?? Self.files(at: output, separators: ".").first,
-            PathKind(at: path) != nil
-        else { throw wrong("a video", answer.video.map { "no file \($0)" } ?? "none") }
+        guard let path = answer.video ?? Self.files(at: output, separators: ".").first else {
+            throw wrong("a video", "none")
+        }
+        guard PathKind(at: path) != nil else { throw WorkerError.missingVideo(worker: title, path: path) }
         let realPath = DeliveredVideo.resolved(path)
         let isOutside = !realPath.hasPrefix(DeliveredVideo.resolved(scratch) + "/")
         return AnsweredFile(

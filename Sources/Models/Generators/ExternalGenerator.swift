@@ -174,9 +174,12 @@ package final class ExternalGenerator: VideoGenerator {
 
     package var title: String { description.name }
 
+    /// The warnings in the script's own words.
+    package var scriptWarnings: [String] { description.namedWarnings }
+
     /// What the user and the readers of a report should know of its videos.
     package var warnings: [String] {
-        var warnings = description.warnings ?? []
+        var warnings: [String] = []
         if description.guessedFps == true, options["fps"] == nil, let rate = description.fps {
             warnings.append(
                 "the frame rate of \(VariantSetting.text(ofNumber: "\(rate)")) fps is a guess, and motion metrics "

@@ -69,6 +69,8 @@ public enum Reason: Error, Sendable, Hashable {
     case plain(Plain)
     /// The reason concerns the file or sample with this name.
     indirect case about(String, Reason)
+    /// A custom model or metric has failed. Its `message` may hold a key, and `summary` has only words of i2vbench.
+    case script(summary: String, message: String)
     /// Any other reason, in the words of an error or of an earlier version.
     case other(String)
 
@@ -123,7 +125,7 @@ public enum Reason: Error, Sendable, Hashable {
             """
         case .plain(let plain): plain.text
         case .about(let name, let reason): "\(name): \(reason.matter)"
-        case .openQuestion(let text), .other(let text): text
+        case .openQuestion(let text), .script(_, let text), .other(let text): text
         }
     }
 
@@ -147,6 +149,18 @@ public enum Reason: Error, Sendable, Hashable {
         switch self {
         case .tooShort(metric, let needed, let found): .tooShort(for: nil, needed: needed, found: found)
         case .about(let name, let reason): .about(name, reason.without(metric: metric))
+        default: self
+        }
+    }
+
+    /// The reason as pages and exports have it. Nobody can tell which of a script's words are secret, so none leaves the
+    /// results folder.
+    package var withoutScriptMessage: Reason {
+        switch self {
+        case .script(let summary, _):
+            .other("\(summary). The whole message is in the results folder, in scores.csv and the database.")
+        case .about(let name, let reason): .about(name, reason.withoutScriptMessage)
+        case .leftOut(let metric, let reason): .leftOut(metric: metric, reason.withoutScriptMessage)
         default: self
         }
     }
@@ -198,6 +212,7 @@ extension Reason {
         case .changed(let expected, let found): ["changed", expected, found]
         case .plain(let plain): [plain.rawValue]
         case .about(let name, let reason): ["about", name] + reason.parts
+        case .script(let summary, let message): ["script", summary, message]
         case .other(let text): ["other", text]
         }
     }
@@ -218,6 +233,7 @@ extension Reason {
         case ("too short", 3):
             guard let needed = Int(arguments[1]), let found = Int(arguments[2]) else { return nil }
             self = .tooShort(for: arguments[0].isEmpty ? nil : arguments[0], needed: needed, found: found)
+        case ("script", 2): self = .script(summary: arguments[0], message: arguments[1])
         case ("other", 1): self = .other(arguments[0])
         case ("other samples", 1): self = .otherSamples(testSet: arguments[0])
         case ("several clips", 2): self = .severalClips(arguments[0], arguments[1])

@@ -60,7 +60,8 @@ extension Report {
                 "n": group.videos.count, "videos": group.videos.map(\.sample),
             ]
         }
-        let notes = files.flatMap(\.notes) + content.notes + doubts { !$0.isOfPair }
+        let ownNotes = files.flatMap(\.notes) + content.notes + doubts { !$0.isOfPair }
+        let notes = ownNotes + content.scriptWarnings
         let warnings = content.setValues.flatMap(\.warnings).uniqued().filter { !notes.contains($0) }
         var summary: JSONObject = [
             // The metrics in the tables' order, which the keys above do not keep.

@@ -107,7 +107,7 @@ struct RunTables {
             return isDetailed || note.fact.map(changesNumbers) == true
                 || content.omissions.contains(note.text)
         }
-        var notes = shown.texts.map(Note.routine)
+        var notes = (content.scriptWarnings + shown.texts).map(Note.routine)
         notes += report.doubts { $0.outcome == .minor }.map(Note.routine) + unavailable + skips
         if let unfinishedNotice { notes.append(Note(unfinishedNotice)) }
         return notes + failures.map { Note($0) }

@@ -66,16 +66,48 @@ struct StoredSecretTests {
         #expect(try filesWithSecret(in: "out").isEmpty)
     }
 
-    @Test func exportsMaskEarlierReasonsButNoPrompt() throws {
-        try script.project.write("scene 0 \(Self.secret)-style", to: "A/0.txt")
-        try script.writeModel("raise ValueError('refused \(Self.secret) today')")
-        try script.sweep(status: 2)
-        #expect(try runWithKey("report out --bundle --out sent").status == 0)
+    @Test func anOptionWithAKeyOfTheEnvironmentIsRejected() throws {
+        let result = try runWithKey("sweep plan.yaml --out out --generator-option level=a\(Self.secret)")
+        #expect(result.status == 64)
+        #expect(!result.errors.contains(Self.secret))
+    }
 
-        let reasons: [String] = try script.column("SELECT reason || reason_parts FROM video", in: "sent")
-        #expect(reasons.map { $0.ranges(of: "refused *** today").count } == [2])
-        #expect(
-            try script.column("SELECT prompt FROM sample", in: "sent") == ["scene 0 \(Self.secret)-style"])
+    @Test func whatAScriptSaysStaysInTheResultsFolder() throws {
+        try script.writeModel(
+            "raise ValueError('refused \(Self.secret)')", fields: "warnings=['uses \(Self.secret)']")
+        #expect(try script.sweep(status: 2).messages.ranges(of: Self.secret).count >= 2)
+        #expect(try filesWithSecret(in: "out").sorted() == Self.filesWithMessages + ["store.sqlite"])
+        #expect(try script.notes().contains("Model: uses \(Self.secret)"))
+
+        try expectNoSecretInExports()
+        let reasons: [String] = try script.column("SELECT reason FROM failures", in: "sent/bundle")
+        #expect(reasons.map { $0.contains("ValueError (model.py, line 11)") } == [true])
+    }
+
+    private static let filesWithMessages = ["logs/Model.log", "report.json", "scores.csv"]
+
+    private func expectNoSecretInExports() throws {
+        for target in ["page.md", "scores.csv", "bundle --bundle"] {
+            try script.run("report out --out sent/\(target)")
+        }
+        #expect(try filesWithSecret(in: "sent").isEmpty)
+    }
+
+    @Test func earlierReasonsAndWarningsStayInTheResultsFolder() throws {
+        try script.writeModel("raise ValueError('refused \(Self.secret)')")
+        try script.sweep(status: 2)
+        try DatabaseQueue(path: script.project.path("out/store.sqlite")).write { database in
+            try database.execute(
+                sql: """
+                    UPDATE video SET reason_parts = json_array('other', reason);
+                    UPDATE run SET plan = json_set(plan, '$.programs[0].notes', json_array('Model: \(Self.secret)'));
+                    \(FormerFormat.runs)
+                    """)
+        }
+        try expectNoSecretInExports()
+        let shown = try script.project.run(line: "show out --json").output
+        #expect(shown.contains("refused \(Self.secret)"))
+        #expect(shown.contains("Model: \(Self.secret)"))
     }
 
     @Test(arguments: ["--generator-option level=LINK", "--vary level=LINK,LINK2"])

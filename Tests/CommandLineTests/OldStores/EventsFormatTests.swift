@@ -56,7 +56,7 @@ struct EventsFormatTests {
         let repeated = try run("sweep ablation.yaml --out \(folder) --verbose")
         #expect(repeated.errors.contains("0 videos generated, 0 decoded, 0 scores"))
         #expect(try rows(Self.scores, in: folder) == before)
-        #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 24)
+        #expect(try rows("PRAGMA user_version", in: folder)[0][0] == 25)
     }
 
     @Test func aGridContinuesAsASweep() throws {

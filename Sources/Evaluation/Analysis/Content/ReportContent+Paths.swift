@@ -1,8 +1,8 @@
 import Statistics
 
-/// Removes this machine's paths from a report, so that it can be shared.
+/// Removes this machine's paths and the messages of scripts from a report, so that it can be shared.
 extension ReportContent {
-    /// A copy of the content without the full paths of this machine.
+    /// A copy of the content without the full paths of this machine, and without the messages of scripts.
     public var withoutPaths: ReportContent {
         let settings = variants.flatMap { $0.settings ?? [] }.filter { !$0.isPrompt }.map(\.value)
         let paths = ShortPaths(
@@ -11,9 +11,20 @@ extension ReportContent {
         return shortening(paths)
     }
 
-    /// Returns a copy with short paths. Names and prompts stay as they are.
-    package func shortening(_ paths: ShortPaths) -> ReportContent {
+    /// A copy without anything that a custom model or metric has said.
+    package var withoutScriptMessages: ReportContent {
         var content = self
+        content.scriptWarnings = []
+        content.failures = failures.changing { $0.cause = $0.cause.withoutScriptMessage }
+        for index in scores.indices {
+            if let cause = scores[index].cause { content.scores[index].cause = cause.withoutScriptMessage }
+        }
+        return content
+    }
+
+    /// Returns the copy for an export, with short paths and without the messages of scripts. Names and prompts stay as they are.
+    package func shortening(_ paths: ShortPaths) -> ReportContent {
+        var content = withoutScriptMessages
         content.shortenFiles(paths)
         content.shortenProvenance(paths)
         content.shortenNotes(paths)

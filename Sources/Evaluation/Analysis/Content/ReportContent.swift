@@ -44,6 +44,8 @@ public struct ReportContent: Sendable, Codable, Equatable {
     public var failures: [Failure]
     /// Notes about conditions that affect the numbers, such as HDR videos without tone mapping.
     public var notes: [String]
+    /// The warnings of custom models and metrics in their own words. Only the terminal and the results folder's JSON have them.
+    package var scriptWarnings: [String] = []
     public var provenance: Provenance
     /// The runs behind a report of several; nil for a single run.
     public var sources: [Source]?
@@ -150,6 +152,7 @@ extension ReportContent {
     /// Replaces the notes with those of several runs. A fact about all variants of one run is limited to those variants.
     mutating func takeNotes(of contents: [ReportContent]) {
         notes = contents.flatMap(\.notes).uniqued()
+        scriptWarnings = contents.flatMap(\.scriptWarnings).uniqued()
         facts = contents.flatMap { content in
             content.facts.map { fact in
                 var fact = fact

@@ -117,7 +117,7 @@ package struct ShortPaths: Sendable {
         return paths.message(text)
     }
 
-    /// Shortens the paths in a message of i2vbench or of a user's script, such as the reason of a failure.
+    /// Shortens the paths in a message of i2vbench, such as the reason of a failure.
     package func message(_ text: String) -> String {
         guard text.utf8.contains(UInt8(ascii: "/")) else { return text }
         var result = ""

@@ -13,9 +13,10 @@ extension RunConfiguration {
             }
         }
         let lines = planText?.split(separator: "\n", omittingEmptySubsequences: false) ?? []
-        guard let line = lines.firstIndex(where: { !Secrets.found(inText: String($0)).isEmpty }) else {
-            return
+        let line = lines.map(String.init).firstIndex {
+            !Secrets.found(inText: $0).isEmpty || KnownSecrets.ofProcess.appear(in: $0)
         }
+        guard let line else { return }
         throw RunnerError.option(
             "the plan", expected: "no key or password, because it is stored and published with the results",
             found: "one in line \(line + 1)", advice: "Remove it, and pass it in an environment variable.")

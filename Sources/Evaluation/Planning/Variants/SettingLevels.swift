@@ -48,9 +48,9 @@ struct SettingLevels {
     /// Masks the secrets in URLs, because labels also name variants and folders. URLs that differ only in their queries get
     /// numbered masks.
     private static func maskingLinks(in texts: [String]) -> [String] {
-        let masked = texts.map(Secrets.maskingLinks)
+        let masked = texts.map(Secrets.maskingLinks(inValue:))
         guard Set(masked).count < Set(texts).count else { return masked }
-        let queries = texts.flatMap(Secrets.linkQueries).uniqued()
+        let queries = texts.flatMap(Secrets.linkQueries(inValue:)).uniqued()
         return texts.map { Secrets.masking(queries, in: $0) }
     }
 

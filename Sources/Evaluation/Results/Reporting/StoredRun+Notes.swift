@@ -150,9 +150,15 @@ extension StoredRun {
     /// Notes about the code of custom models and metrics, such as an edit that was declared harmless.
     private var programNotes: [Note] {
         let programs = plan.inputs.programs ?? []
-        return programs.flatMap(\.notes).uniqued().map { text in
+        let notes = programs.flatMap(\.notes).uniqued().map { text in
             note(text, aboutPrograms: programs.filter { $0.notes.contains(text) }.map(\.user))
         }
+        let warned = programs.filter { $0.scriptWarnings != nil }.map(\.user)
+        guard !warned.isEmpty else { return notes }
+        let text =
+            "the script of \(RunWarnings.listed(warned)) gave a warning, which is in the results folder, "
+            + "in the notes of report.json"
+        return notes + [note(text, aboutPrograms: warned)]
     }
 
     /// Makes a note about custom programs. `users` are the ids of the variants or the metrics that run them.

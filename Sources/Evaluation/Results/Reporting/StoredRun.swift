@@ -272,6 +272,7 @@ package struct StoredRun {
         content.sampleGroups = grouping.groups
         content.groupingNotes = grouping.notes.texts
         content.add(try notes() + factsOfFiles() + equalVideoNotes)
+        content.scriptWarnings = (plan.inputs.programs ?? []).flatMap { $0.scriptWarnings ?? [] }.uniqued()
         content.hasRecordedFactors = plan.findings.hasRecordedFactors == true
         content.stopping = plan.hashed.stopping
         content.sequences = sequences

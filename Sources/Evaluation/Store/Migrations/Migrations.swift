@@ -15,6 +15,7 @@ enum Migrations {
         ("13-events", events), ("14-settings", settings), ("15-experiments", experiments),
         ("16-factors", factors), ("17-sources", sources), ("18-analysis", analysis), ("19-origins", origins),
         ("20-plans", plans), ("21-runs", runs), ("22-summary", summary), ("23-common", common),
+        ("24-scripts", scripts),
     ]
 
     static var currentVersion: Int { firstVersion + steps.count }
@@ -43,7 +44,7 @@ enum Migrations {
             try database.execute(sql: "PRAGMA legacy_alter_table = ON")
             let tables =
                 version == 0
-                ? [Schema.tables, Schema.programTables, Schema.failureIndexes]
+                ? [Schema.tables, Schema.programTables]
                 : steps.dropFirst(version - firstVersion).map(\.1)
             for change in tables { try database.execute(sql: change) }
             if (firstVersion..<analysisVersion).contains(version) { try completeAnalysis(in: database) }
@@ -56,6 +57,7 @@ enum Migrations {
                 try separateSharedRuns(in: database)
                 try recordCommandsAsValues(in: database)
             }
+            if (firstVersion..<scriptsVersion).contains(version) { try separateScriptWarnings(in: database) }
             try database.execute(sql: Schema.views)
             try database.execute(sql: "PRAGMA legacy_alter_table = OFF")
             try database.execute(sql: "PRAGMA application_id = \(applicationID)")
@@ -80,7 +82,10 @@ extension Migrations {
     static let runs = ""
 
     /// The view `current_summary` is made anew, so that it reads only the current runs.
-    static let summary = Schema.failureIndexes
+    static let summary = """
+        CREATE INDEX failed_video ON video (reason) WHERE status = 'failed';
+        CREATE INDEX failed_score ON score (reason) WHERE status = 'failed';
+        """
 
     /// No table changes. The views of frames that are made anew know the videos of the common protocol.
     static let common = ""

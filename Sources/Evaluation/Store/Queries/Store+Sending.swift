@@ -81,7 +81,8 @@ extension Store {
         "harmless_edit": "name IN (SELECT name FROM main.program_file)",
     ]
 
-    /// Writes a new database with only these results, without cached features and without the paths of this machine.
+    /// Writes a new database with only these results, without cached features, the messages of scripts and the paths of this
+    /// machine.
     ///
     /// A snapshot of this database is attached to an empty one under the name `whole`. The wanted rows are copied from it,
     /// and then their paths are shortened.
@@ -110,7 +111,10 @@ extension Store {
                 }
             }
             try copy.writeWithoutTransaction { try $0.execute(sql: "DETACH DATABASE whole") }
-            try copy.write { try Self.replacePaths(of: sent, in: $0, shorten: shorten) }
+            try copy.write { database in
+                try Self.removeScriptMessages(in: database)
+                try Self.replacePaths(of: sent, in: database, shorten: shorten)
+            }
             // This removes what replaced values have left in the file.
             try copy.vacuum()
             try copy.close()
@@ -161,6 +165,35 @@ extension Store {
                 UPDATE main.recorded_experiment SET folder = '.';
                 UPDATE main.recorded_suite SET run = NULL, analysis = NULL WHERE run NOT IN sent_run
                 """)
+    }
+
+    private static func removeScriptMessages(in database: Database) throws {
+        for table in ["video", "score"] {
+            let failures = try Row.fetchAll(
+                database, sql: "SELECT id, reason, reason_parts FROM \(table) WHERE status = 'failed'")
+            for failure in failures {
+                let id: Int64 = failure["id"]
+                guard let cause = try reason(failure["reason"], parts: failure["reason_parts"]),
+                    case let sent = cause.withoutScriptMessage, sent != cause
+                else { continue }
+                try database.run(
+                    "UPDATE \(table) SET reason = ?, reason_parts = ? WHERE id = ?",
+                    [sent.description, try CanonicalJSON.text(sent.parts), id])
+            }
+        }
+
+        let programs = try Row.fetchAll(
+            database,
+            sql:
+                "SELECT run.id AS run, entry.fullkey AS place FROM run, json_each(run.plan, '$.programs') AS entry"
+        )
+        for program in programs {
+            let run: Int64 = program["run"]
+            let place: String = program["place"]
+            try database.run(
+                "UPDATE run SET plan = json_replace(plan, ?, json_array()) WHERE id = ?",
+                [place + ".scriptWarnings", run])
+        }
     }
 
     private static func replacePaths(

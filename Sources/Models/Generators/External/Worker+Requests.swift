@@ -13,6 +13,8 @@ extension Worker {
         var progress: Double?
         var log: String?
         var error: String?
+        /// The type of the exception behind the error.
+        var exception: String?
         /// Where in the script the error was raised, such as `model.py, line 12`. Its traceback is in the log.
         var location: String?
         /// The path of the video. If it is nil, the video is at the requested path.
@@ -27,7 +29,8 @@ extension Worker {
         var used: WorkerUsage?
 
         private enum CodingKeys: String, CodingKey {
-            case id, progress, log, error, location, video, copiedFrom, fps, value, parts, loaded, used
+            case id, progress, log, error, exception, location, video, copiedFrom, fps, value, parts, loaded,
+                used
         }
 
         var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
@@ -233,9 +236,10 @@ private struct Exchange {
             throw worker.changed(file)
         }
         if let error = message.error {
-            return takeError(
-                reason(for: WorkerError.excerpt(of: error), at: message.location), of: position, from: session
-            )
+            let failure = ScriptFailure(
+                message: WorkerError.excerpt(of: error), exception: message.exception,
+                location: message.location, log: shownLog)
+            return takeError(failure, of: position, from: session)
         }
 
         reply.working += lap()
@@ -249,18 +253,18 @@ private struct Exchange {
         return true
     }
 
-    private func reason(for error: String, at location: String?) -> String {
-        guard let location else { return error }
+    /// The path of the worker's log from the working directory, or nil if it has none.
+    private var shownLog: String? {
         let here = FileManager.default.currentDirectoryPath + "/"
-        let log = worker.log == "/dev/null" ? "" : "; traceback in \(worker.log.trimmingPrefix(here))"
-        return "\(error) (\(location)\(log))"
+        return worker.log == "/dev/null" ? nil : String(worker.log.trimmingPrefix(here))
     }
 
     /// Records an error as the answer to a request, or returns false to have the request repeated in a new process.
     ///
     /// After a CUDA error, a process fails on every request, however good. A second error in a row therefore counts only if a
     /// new process gives it too. Further requests for that same sample then fail without another restart.
-    private mutating func takeError(_ reason: String, of position: Int, from session: Worker.Session) -> Bool
+    private mutating func takeError(_ failure: ScriptFailure, of position: Int, from session: Worker.Session)
+        -> Bool
     {
         let request = requests[position]
         if session.hasFailed, session.badSample != request.sample, request.isWorthRestart {
@@ -270,7 +274,7 @@ private struct Exchange {
         reply.working += lap()
         session.hasFailed = true
         if retriedPositions.contains(position) { session.badSample = request.sample }
-        reply.answers[position] = .failure(.refused(worker: name, reason: reason))
+        reply.answers[position] = .failure(.refused(worker: name, failure))
         return true
     }
 

@@ -242,7 +242,7 @@ package final class Worker: @unchecked Sendable {
             "PYTHONPATH": modules.compactMap { $0?.isEmpty == false ? $0 : nil }.joined(separator: ":"),
         ]
         let secrets =
-            program.given.values.flatMap { Secrets.linkQueries(in: $0.text) }
+            program.given.values.flatMap { Secrets.linkQueries(inValue: $0.text) }
             + KnownSecrets.ofProcess.spellings
         do {
             return try WorkerProcess(

@@ -96,8 +96,9 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     var laterModules: [String: String]?
     /// Where it would find the top-level modules that it was asked about; empty for one that it cannot find yet.
     var locations: [String: String]?
-    /// Warnings to show before the first video, and in the report.
+    /// Warnings to show before the first video. Pages and exports only say that there are some.
     package var warnings: [String]?
+    package var namedWarnings: [String] { (warnings ?? []).map { "\(name): \($0)" } }
     /// The largest number of requests in one batch, or nil for one.
     package var batch: Int?
     /// The options that it reads only once, such as a checkpoint. It takes the others from each request. nil if it does not

@@ -11,10 +11,13 @@ package enum WorkerError: Error, Sendable, Equatable {
     case secret(option: String)
     /// The program says that it cannot run with its options, or on this machine.
     case rejected(path: String, reason: String)
-    case refused(worker: String, reason: String)
+    /// The program has answered with an error.
+    case refused(worker: String, ScriptFailure)
     case ended(worker: String, how: String, log: String)
     case tooSlow(worker: String, seconds: Double)
     case garbled(worker: String, found: String)
+    /// The answer names a video that does not exist.
+    case missingVideo(worker: String, path: String)
     /// The answer leads to no video, or to another one than described.
     case wrongVideo(worker: String, expected: String, found: String)
     case unreadableVideo(worker: String, reason: String)
@@ -45,7 +48,8 @@ package enum WorkerError: Error, Sendable, Equatable {
 
     /// - Throws: `WorkerError.secret`, which does not repeat the value.
     package static func rejectSecret(inOption name: String, value: String) throws {
-        guard Secrets.found(inOption: name, value: value).isEmpty else {
+        guard Secrets.found(inOption: name, value: value).isEmpty, !KnownSecrets.ofProcess.appear(in: value)
+        else {
             throw WorkerError.secret(option: name)
         }
     }
@@ -58,6 +62,50 @@ package enum WorkerError: Error, Sendable, Equatable {
         return .unusable(
             path: path, expected: expected, found: "\(found), after “\(Self.excerpt(of: line, length: 200))”",
             advice: advice)
+    }
+}
+
+/// An error with which a program has answered a request.
+package struct ScriptFailure: Sendable, Equatable {
+    /// The program's own words.
+    var message: String
+    /// The type of the exception, such as `KeyError`.
+    var exception: String?
+    /// Where it was raised, such as `model.py, line 12`.
+    var location: String?
+    /// The file that has the traceback.
+    var log: String?
+
+    var text: String {
+        guard let location else { return message }
+        return "\(message) (\(location)\(log.map { "; traceback in \($0)" } ?? ""))"
+    }
+
+    /// The type and the place. Any program can send these fields, so they count only in the form that `serve` gives them.
+    fileprivate var summary: String {
+        let type = exception?.wholeMatch(of: #/[A-Za-z_]\w{0,80}/#).map { " with \($0.0)" }
+        let place = location?.wholeMatch(of: #/[^\/\n]{1,250}, line \d{1,9}/#).map { " (\($0.0))" }
+        return "failed\(type ?? "")\(place ?? "")"
+    }
+}
+
+extension WorkerError: ReasonedError {
+    package var reason: Reason {
+        summary.map { .script(summary: $0, message: description) } ?? .other(description)
+    }
+
+    /// What happened, without anything that the program has written. It is nil if the description has nothing of that kind.
+    private var summary: String? {
+        switch self {
+        case .refused(let worker, let failure): "\(worker) \(failure.summary)"
+        case .unusable(let path, _, _, _), .rejected(let path, _): "\(path.fileName) could not run"
+        case .option(let name, let worker, _, _): "the option \(name) of \(worker) has a wrong value"
+        case .garbled(let worker, _): "\(worker) wrote something other than an answer"
+        case .missingVideo(let worker, _): "\(worker) answered with a file that does not exist"
+        case .unreadableVideo(let worker, _): "\(worker) did not return a complete video"
+        case .sharedOutput(let worker, _): "\(worker) answered several requests with the same file"
+        case .secret, .ended, .tooSlow, .wrongVideo, .changed, .wrongValue, .givenUp: nil
+        }
     }
 }
 
@@ -80,7 +128,9 @@ extension WorkerError: UserFacingError {
                 + "Remove it, and pass it in an environment variable: `export MY_API_KEY=…`, then "
                 + "os.environ[\"MY_API_KEY\"] in a script, or `key_variable: MY_API_KEY` for vlm_judge."
         case .rejected(let path, let reason): "\(path.fileName): \(reason)"
-        case .refused(let worker, let reason): "\(worker): \(reason)"
+        case .refused(let worker, let failure): "\(worker): \(failure.text)"
+        case .missingVideo(let worker, let path):
+            "\(worker): expected a video, found no file \(Self.excerpt(of: path))."
         case .ended(let worker, let how, let log):
             "\(worker) crashed (\(how))." + (log == "/dev/null" ? "" : " Its messages are in \(log).")
         case .tooSlow(let worker, let seconds):

@@ -17,8 +17,13 @@ extension Secrets {
         maskingAlike(linkQueries(in: text), in: text)
     }
 
+    /// The value of one option with a mask in place of a query that may be signed.
+    package static func maskingLinks(inValue value: String) -> String {
+        maskingAlike(linkQueries(inValue: value), in: value)
+    }
+
     /// The text with the same mask for each of these secrets.
-    static func maskingAlike(_ secrets: [String], in text: String) -> String {
+    private static func maskingAlike(_ secrets: [String], in text: String) -> String {
         var result = text
         for secret in secrets.sorted(by: { $0.count > $1.count }) {
             result = replacing(secret, with: mask, in: result)
@@ -81,13 +86,18 @@ package struct KnownSecrets: Sendable {
         return Secrets.spellings(of: secret) + [inPython] + inLinks
     }
 
-    /// A script's message without these values, and without anything else that looks like a credential or a signature.
+    /// Whether a text has one of these values.
+    package func appear(in text: String) -> Bool {
+        spellings.contains { text.range(of: $0, options: .literal) != nil }
+    }
+
+    /// A script's message without these values, and without the signatures of links.
     package func masking(_ message: String) -> String {
         var result = message
         for spelling in spellings {
             result = result.replacingOccurrences(of: spelling, with: Secrets.mask, options: .literal)
         }
-        return maskingCutValues(in: Secrets.maskingAlike(Secrets.suspected(inMessage: result), in: result))
+        return maskingCutValues(in: Secrets.maskingLinks(in: result))
     }
 
     /// A long message may have been cut in the middle of a value.

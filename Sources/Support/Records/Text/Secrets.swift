@@ -62,27 +62,32 @@ package enum Secrets {
         return (passwords.filter(isPassword) + keys.filter(isKey) + assigned.map(\.value)).uniqued()
     }
 
-    /// Returns the texts to mask in a message. A needless mask costs less than a needless rejection of an option, so any long
-    /// value after a credential's name counts.
-    static func suspected(inMessage text: String) -> [String] {
-        let assigned = assignments(in: text).filter { assignment in
-            namesCredential(words(of: assignment.name)) && assignment.value.count >= shortestUnique
-                && !isReference(assignment.value)
-        }
-        return (linkQueries(in: text) + found(inText: text) + assigned.map(\.value)).uniqued()
-    }
-
-    /// The queries of the links that may be signed, without their question marks. Signatures have many names, so every query with a
-    /// long value counts: `sv=2020&sig=Zm9vYmFy` does, and `download=true` does not.
+    /// The queries of the links in a message or a command that may be signed, without their question marks.
     package static func linkQueries(in text: String) -> [String] {
         guard text.utf8.contains(UInt8(ascii: "?")) else { return [] }
-        let queries = text.matches(of: #//[^\s/?"']*+\?([\w.-]++=[^\s"'`,<>()\[\]{}\\“”]*+)/#).map {
-            String($0.1)
+        // A query may have commas and brackets. It ends with its word, or where the next link of a list begins.
+        let link = #//[^\s/?"']*+\?((?:(?!,\w{1,20}://)[^\s"'`\\“”])++)/#
+        let queries = text.matches(of: link).map { match in
+            var query = match.1
+            while let last = query.last, ",.;:)]}>".contains(last) { query.removeLast() }
+            return String(query)
         }
-        return queries.uniqued().filter { query in
-            let values = query.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() }
-            return values.contains { $0.count >= shortestUnique }
+        return queries.uniqued().filter(mayBeSigned)
+    }
+
+    /// The same for the value of one option, in which a query reaches to the end.
+    package static func linkQueries(inValue value: String) -> [String] {
+        guard let query = value.firstMatch(of: #/(?s)://[^\s?]*+\?(.+)/#)?.1 else {
+            return linkQueries(in: value)
         }
+        return [String(query)].filter(mayBeSigned)
+    }
+
+    /// Signatures have many names, so every query with a long value counts: `sv=2020&sig=Zm9vYmFy` does, and `download=true`
+    /// does not.
+    private static func mayBeSigned(_ query: String) -> Bool {
+        let values = query.split(separator: "&").map { $0.drop { $0 != "=" }.dropFirst() }
+        return values.contains { $0.count >= shortestUnique }
     }
 
     /// Whether an environment variable holds a credential. Its value may change, so the name alone decides.

@@ -94,7 +94,8 @@ def serve(answer: "Callable[[Fields], Any]", load: "Callable[[Fields], Any] | No
                 with i2vbench_reads.unwatched():
                     for part in traceback.format_exception(type(error), error, error.__traceback__):
                         print(_cut(part.rstrip("\n"), _LONGEST_LOG_ENTRY), file=sys.stderr)
-                    tell(id=request["id"], error=_reason(error), location=_location(error))
+                    exception = None if isinstance(error, _Unusable) else type(error).__name__
+                    tell(id=request["id"], error=_reason(error), exception=exception, location=_location(error))
 
 
 def _restore_floats(options: Fields, names: "list[str]") -> None:
