@@ -10,8 +10,8 @@ struct PruneCommand: ExampleCommand {
         commandName: "prune", abstract: "List or delete generated videos and shards that are no longer used.",
         discussion: """
             Frees the disk space of generated videos that the folder's last experiment does not use, and of merged \
-            shards. All scores are kept, and your own videos are never touched. If a later plan needs a deleted video, \
-            it is generated again. For cached features, see `i2vbench cache`.
+            shards. All scores are kept, and your own videos are never touched. A video is deleted only if it has been \
+            replaced or can be generated again. For cached features, see `i2vbench cache`.
             """)
 
     static let examples = """

@@ -46,6 +46,22 @@ private final class History {
             try run(command)
         }
         try run(.whole)
+        try loseTheCheckpoint()
+    }
+
+    /// `prune` keeps the last videos of a model that has failed since, and those of a checkpoint that is gone.
+    private func loseTheCheckpoint() throws {
+        let videos = try sweep.column("SELECT '\(results)/' || path FROM current_scores", in: results)
+        let hasFailed = Bool.random(using: &random)
+        if !hasFailed {
+            try sweep.project.write("third", to: "next.ckpt")
+            try sweep.remove("last.ckpt")
+        }
+        let plan = try sweep.project.text("plan.yaml").replacing("last.ckpt", with: "next.ckpt")
+        try sweep.project.write(plan, to: "plan.yaml")
+        try sweep.run("sweep plan.yaml --no-report --out \(results)", status: hasFailed ? 2 : 0)
+        try sweep.run("prune \(results) --delete")
+        #expect(videos.allSatisfy(sweep.exists), context)
     }
 
     private func apply(_ edit: Edit) throws {

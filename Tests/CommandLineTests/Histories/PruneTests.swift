@@ -110,6 +110,33 @@ struct PruneTests {
         #expect(!old.contains(where: sweep.exists))
     }
 
+    @Test func aModelThatHasFailedBesideAnotherKeepsItsVideos() throws {
+        try sweep.plan(testSets: ["A"], withControl: true)
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        let plan = try sweep.project.text("plan.yaml").replacing("last.ckpt", with: "missing")
+        try sweep.project.write(plan, to: "plan.yaml")
+        try sweep.run("sweep plan.yaml", status: 2)
+        try sweep.run("prune runs/plan --delete")
+        #expect(old.allSatisfy(sweep.exists))
+    }
+
+    @Test(arguments: ["nothing", "last.ckpt", "model.py"])
+    func videosStayUnlessTheyCanBeMadeAgain(afterDeleting file: String) throws {
+        try sweep.project.write("", to: "nothing")
+        try sweep.plan(testSets: ["A"])
+        try sweep.run("sweep plan.yaml")
+        let old = try sweep.column("SELECT 'runs/plan/' || path FROM current_scores")
+        try sweep.project.write(
+            "{test_sets: [A], models: [still], metrics: [flicker], options: {frames: 4, width: 16, height: 16}}",
+            to: "plan.yaml")
+        try sweep.run("sweep plan.yaml")
+        try sweep.remove(file)
+        try sweep.project.relocate()
+        try sweep.run("prune runs/plan --delete")
+        #expect(old.count(where: sweep.exists) == (file == "nothing" ? 0 : 2))
+    }
+
     @Test func referencesOfPairedMetricsStay() throws {
         try sweep.plan(testSets: ["A"])
         try sweep.run("sweep plan.yaml")

@@ -60,6 +60,53 @@ extension Store {
         ) { OwnVideo(path: $0["path"], sha256: $0["sha256"], isUsed: $0["is_used"]) }
     }
 
+    /// A video that a run has generated, or was to generate.
+    package struct ListedVideo: Sendable {
+        package var run: Int64
+        package var variantIndex: Int
+        /// The name of the run's test set in a sweep, and otherwise empty.
+        package var testSet: String
+        package var sample: String
+        package var sampleHash: String
+        /// The path as `OwnVideo` has it, if the file belongs to the results folder.
+        package var path: String?
+        package var isFinished: Bool
+        /// Whether the run has the present plan of a test set of one of `experimentsInUse`.
+        package var isInUse: Bool
+    }
+
+    package func listedVideos(in results: String? = nil) throws -> [ListedVideo] {
+        try fetch(
+            """
+            SELECT run, variant, coalesce(entry.name, '') AS test_set, sample.name AS sample, sample.hash, path,
+                video.status = 'finished' AS is_finished,
+                coalesce(experiment IN (SELECT value FROM json_each(?)), 0) AS is_in_use
+            FROM run_video JOIN video ON video.id = run_video.video JOIN sample ON sample.id = video.sample
+            JOIN generator ON generator.id = video.generator
+            LEFT JOIN (SELECT * FROM recorded_suite WHERE coverage <> 'outdated') AS entry USING (run)
+            WHERE generator.name <> 'external'
+            """, arguments: [try CanonicalJSON.text(experimentsInUse())]
+        ) { row in
+            let path: String? = row["path"]
+            return ListedVideo(
+                run: row["run"], variantIndex: row["variant"], testSet: row["test_set"],
+                sample: row["sample"],
+                sampleHash: row["hash"], path: path.flatMap { ownPath(of: $0, in: results) },
+                isFinished: row["is_finished"], isInUse: row["is_in_use"])
+        }
+    }
+
+    /// The test sets of `experimentsInUse` that have not been started with all their variants, by `ListedVideo.testSet`.
+    package func unstartedTestSets() throws -> Set<String> {
+        let names: [String] = try fetch(
+            """
+            SELECT coalesce(name, '') FROM recorded_suite
+            WHERE experiment IN (SELECT value FROM json_each(?)) AND (run IS NULL OR coverage <> 'all')
+            """, arguments: [try CanonicalJSON.text(experimentsInUse())]
+        ) { $0[0] }
+        return Set(names)
+    }
+
     /// The numbers of the experiments that have any of some videos.
     ///
     /// - Parameter paths: as `OwnVideo` has them.

@@ -44,32 +44,16 @@ extension Store {
         return flags.contains(where: Self.selectingOptions.contains)
     }
 
-    /// The numbers of each results folder's last experiment, and of those that it does not replace: the original of a trial, and
-    /// the predecessor of an experiment without videos.
+    /// The numbers of each results folder's last experiment, and of the original if that is a trial.
     func experimentsInUse() throws -> [Int64] {
         var used: [Int64] = []
         for experiments in try experiments().grouped(by: \.folder) {
             var needed = Set(experiments.suffix(1).map(\.id))
-            for (index, experiment) in experiments.enumerated().reversed()
-            where needed.contains(experiment.id) {
+            for experiment in experiments.reversed() where needed.contains(experiment.id) {
                 if let original = try original(ofTrial: experiment) { needed.insert(original) }
-                if index > 0, try !hasVideos(experiment) { needed.insert(experiments[index - 1].id) }
             }
             used += needed.sorted()
         }
         return used
-    }
-
-    /// Whether an experiment has finished any video. If it generates some, real clips and other models' videos do not count.
-    private func hasVideos(_ experiment: ExperimentRecord) throws -> Bool {
-        let answers: [Bool] = try fetch(
-            """
-            SELECT max(video.status = 'finished'), generator.name NOT IN ('external', 'reference') AS is_generated
-            FROM recorded_suite JOIN run_video USING (run) JOIN video ON video.id = run_video.video
-            JOIN generator ON generator.id = video.generator
-            WHERE experiment = ? AND coverage <> 'outdated' GROUP BY is_generated ORDER BY is_generated DESC
-            """, arguments: [experiment.id]
-        ) { $0[0] }
-        return answers.first == true
     }
 }

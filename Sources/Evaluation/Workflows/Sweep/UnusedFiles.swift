@@ -8,8 +8,9 @@ import Store
 ///
 /// Only files that a store has recorded count, and only while they have the recorded contents.
 ///
-/// `i2vbench prune` lists and removes them. There are three kinds: videos that only earlier experiments use, folders of shards
-/// that have been merged, and “deliveries”, which are videos that a custom model had written when its command was killed.
+/// `i2vbench prune` lists and removes them. There are three kinds: videos that only earlier experiments use and that have been
+/// replaced or can be made again, folders of shards that have been merged, and “deliveries”, which are videos that a custom model
+/// had written when its command was killed.
 package struct UnusedFiles {
     package struct Item: Encodable {
         package enum Kind: String, Encodable { case videos, shard, delivery }
@@ -61,7 +62,8 @@ package struct UnusedFiles {
             )
         }
 
-        let videos = try store.ownVideos(in: results)
+        var videos = try store.ownVideos(in: results)
+        try keepIrreplaceable(&videos, of: store)
         if !followsLink, let target = try? FileManager.default.destinationOfSymbolicLink(atPath: root.videos)
         {
             notes.append(
@@ -73,6 +75,19 @@ package struct UnusedFiles {
         }
         if results == nil { try addShards(mergedInto: store, used: videos.filter(\.isUsed)) }
         countFreedBytes()
+    }
+
+    /// Marks the videos as used that would be lost for good, and says why.
+    private mutating func keepIrreplaceable(_ videos: inout [Store.OwnVideo], of store: Store) throws {
+        let unused = videos.filter { !$0.isUsed && PathKind(at: "\(root.path)/\($0.path)") != nil }
+        let causes = try IrreplaceableVideos(among: Set(unused.map(\.path)), of: store, in: results).causes
+        for index in videos.indices where causes[videos[index].path] != nil { videos[index].isUsed = true }
+        for cause in IrreplaceableVideos.Cause.allCases {
+            let count = causes.values.count { $0 == cause }
+            guard count > 0 else { continue }
+            notes.append(
+                "\(CountText.text(count, "earlier video is", "earlier videos are")) kept: \(cause.text)")
+        }
     }
 
     /// Returns the videos that no command has been given as inputs, here or in other results folders. Such commands need them
