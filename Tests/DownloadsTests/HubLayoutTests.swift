@@ -95,9 +95,9 @@ struct HubLayoutTests {
         try FileManager.default.createDirectory(atPath: place, withIntermediateDirectories: true)
         let junk = URL(fileURLWithPath: "\(place)/\(Payload.sha256(bytes)).incomplete")
         try Data([9, 9, 9]).write(to: junk)
-        let error = #expect(throws: DownloadError.self) { try other.fetch(.hub("w.safetensors")) }
-        #expect(error?.exitCode == 65 && !FileManager.default.fileExists(atPath: junk.path))
         #expect(try other.fetch(.hub("w.safetensors")).sha256 == Payload.sha256(bytes))
+        #expect(hub.storage.requests.dropFirst().map { $0.headers["range"] } == ["bytes=3-", nil])
+        #expect(!FileManager.default.fileExists(atPath: junk.path))
     }
 
     @Test func aFolderThatAPersonBeganIsCompleted() throws {

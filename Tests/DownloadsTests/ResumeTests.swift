@@ -113,6 +113,19 @@ struct ResumeTests {
         #expect(whole.requests.map { $0.headers["range"] } == ["bytes=800000-"])
     }
 
+    @Test func aWrongHashAfterResumingStartsAgainOnlyOnce() throws {
+        let machine = try Machine()
+        try FileManager.default.createDirectory(
+            atPath: machine.path("weights"), withIntermediateDirectories: true)
+        try Data([1, 2, 3]).write(
+            to: URL(fileURLWithPath: machine.path("weights/probe.safetensors.incomplete")))
+        let server = try LoopbackServer { .file(Self.bytes, for: $0) }
+        let file = OfficialFile.web(server.address, sha256: Payload.sha256([0]))
+        let error = #expect(throws: DownloadError.self) { try machine.fetch(file) }
+        #expect(error?.exitCode == 65)
+        #expect(server.requests.map { $0.headers["range"] } == ["bytes=3-", nil])
+    }
+
     @Test func withoutAHashAnotherServerStartsAgain() throws {
         let machine = try Machine()
         try FileManager.default.createDirectory(

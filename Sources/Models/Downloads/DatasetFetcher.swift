@@ -154,14 +154,18 @@ package struct DatasetFetcher {
                 address: try WebAddress(
                     archive.file.url(endpoint: connection.settings.endpoint, commit: metadata?.commit)),
                 credential: connection.settings.credential, size: size, isIdentified: expected != nil)
-            try ResumableDownload(source, into: partial, by: connection).run()
-
-            connection.report(.checking)
-            let found = try SHA256.hex(ofFile: partial.path)
-            if let expected, expected != found {
+            let found: String
+            do {
+                found = try ResumableDownload(source, into: partial, by: connection).run {
+                    connection.report(.checking)
+                    let sha256 = try SHA256.hex(ofFile: partial.path)
+                    if let expected, expected != sha256 { throw Damage("SHA-256 \(expected)", sha256) }
+                    return sha256
+                }
+            } catch let damage as Damage {
                 partial.clear()
                 throw DownloadError.bundle(
-                    path: address(of: archive), expected: "SHA-256 \(expected)", found: found,
+                    path: address(of: archive), expected: damage.expected, found: damage.found,
                     advice: "The download was deleted. Try again, or get the dataset from its home page.")
             }
             try FileSystem.writing { try partial.commit(isDurable: true) }

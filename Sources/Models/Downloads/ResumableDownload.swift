@@ -33,6 +33,8 @@ final class ResumableDownload {
     private let fetcher: WeightFetcher
     /// The total size that was saved when the download began, possibly from another source.
     private let begunSize: Int?
+    /// Whether the bytes on disk come from more than one response, or from another process.
+    private var hasResumed = false
     private var version: Version? {
         didSet { try? JSONEncoder().encode(version).write(to: URL(fileURLWithPath: partial.note)) }
     }
@@ -47,10 +49,28 @@ final class ResumableDownload {
         version = noted?.url == source.address.text ? noted : nil
     }
 
-    /// Downloads the missing bytes, with retries, and returns when the file is complete.
+    /// Completes the file, and returns the result of checking it.
     ///
-    /// - Throws: `TransferFailure` when the source does not give the file, `DownloadError` for the disk.
-    func run() throws {
+    /// Resumed bytes may be wrong through no fault of the server: a program that writes in parallel leaves gaps. If they fail
+    /// the check, the download starts again from zero, once.
+    ///
+    /// - Parameter check: throws `Damage` if the file is wrong.
+    /// - Throws: that `Damage`, `TransferFailure` when the source does not give the file, `DownloadError` for the disk.
+    func run<Checked>(checking check: () throws -> Checked) throws -> Checked {
+        try complete()
+        do {
+            return try check()
+        } catch is Damage where hasResumed {
+            fetcher.report(.retrying(reason: "the resumed file is damaged, so it starts again", seconds: 0))
+            try FileSystem.writing { try partial.restart() }
+            version = nil
+            try complete()
+            return try check()
+        }
+    }
+
+    /// Downloads the missing bytes, with retries.
+    private func complete() throws {
         try FileSystem.writing((version?.size ?? 1) - partial.count) {
             if !canKeepBytesOnDisk { try partial.restart() }
             try fetcher.client.persist(
@@ -71,6 +91,7 @@ final class ResumableDownload {
 
     /// Makes one request for the missing bytes.
     private func attempt() throws {
+        hasResumed = partial.count > 0
         if partial.count == source.size ?? version?.size { return }
         var headers: [String] = []
         if partial.count > 0 {
@@ -103,6 +124,7 @@ final class ResumableDownload {
         case 200:
             // The server does not support ranges, or the file has changed, so the download starts from zero.
             try partial.restart()
+            hasResumed = false
             total = head.contentLength
         case 206:
             let range = head.contentRange

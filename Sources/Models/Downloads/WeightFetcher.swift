@@ -341,18 +341,25 @@ extension WeightFetcher {
         }
         // `download` receives the bytes, and `partial` becomes the weight file. They are the same unless an archive is unpacked.
         let download = try lock.partial(of: place.path + (isPacked ? ".zip" : ""))
-        try ResumableDownload(source, into: download, by: self).run()
         let partial = isPacked ? try FileSystem.writing { try PartialFile(for: place.path) } : download
-        if isPacked {
-            try keepAsUnreadable(download, from: name) { try unpack(file, from: download, into: partial) }
-        }
-        report(.checking)
-        let sha256 = try digest(of: partial)
+        var isUnpacking = false
+        var sha256 = ""
         let check = ContentCheck(file: file, etag: place.hub?.etag)
         let isPublished: Bool
         do {
-            isPublished = try check.compareHashes(partial.path, sha256: sha256)
+            isPublished = try ResumableDownload(source, into: download, by: self).run {
+                if isPacked {
+                    try FileSystem.writing { try partial.restart() }
+                    isUnpacking = true
+                    try unpack(file, from: download, into: partial)
+                    isUnpacking = false
+                }
+                report(.checking)
+                sha256 = try digest(of: partial)
+                return try check.compareHashes(partial.path, sha256: sha256)
+            }
         } catch let damage as Damage {
+            if isUnpacking { try keepAsUnreadable(download, from: name) { throw damage } }
             download.clear()
             throw DownloadError.wrongContent(
                 file: place.path, source: name, expected: damage.expected, found: damage.found)
