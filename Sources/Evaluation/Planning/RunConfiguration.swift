@@ -147,7 +147,7 @@ public struct ChosenGenerator: Sendable, Hashable {
     public var negativePrompt: String?
     /// Further settings, over all others. Lists of values are factors.
     package var settings: [GivenSetting] = []
-    /// The checkpoints of its training that are left out, because they are not complete.
+    /// A sentence for each checkpoint that a folder or wildcard has found, but that cannot be run.
     package var skippedCheckpoints: [String] = []
     /// The position in the plan file, or nil for a generator that is given on the command line.
     public var place: Place?

@@ -53,10 +53,8 @@ package enum GeneratorRegistry {
     /// Adds sources for the missing parts to weights that consist only of a U-Net, such as a checkpoint of a training run.
     ///
     /// ConsistI2V also needs an autoencoder and a text encoder. The weights of other generators are returned unchanged.
-    ///
-    /// - Parameter others: the command's other weights, in order of preference.
     package static func completing(
-        _ weights: WeightChoice, of id: String, with others: WeightChoice, locator: WeightLocator
+        _ weights: WeightChoice, of id: String, with others: OtherWeights, locator: WeightLocator
     ) throws -> WeightChoice {
         id == ConsistI2VGenerator.id
             ? try ConsistI2VModel.completing(weights, with: others, locator: locator) : weights

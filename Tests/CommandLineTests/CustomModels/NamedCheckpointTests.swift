@@ -101,6 +101,7 @@ struct NamedCheckpointTests {
               prediction_type: "v_prediction"  # for zero terminal SNR
               rescale_betas_zero_snr: true
               timestep_spacing: trailing
+              clip_sample: false
             seed: 42
             """, to: "run/config.yaml")
         let trained = try video("run/checkpoints/checkpoint-500,base")
@@ -109,7 +110,7 @@ struct NamedCheckpointTests {
             "tuned/scheduler/scheduler_config.json",
             [
                 "prediction_type": "v_prediction", "rescale_betas_zero_snr": true,
-                "timestep_spacing": "trailing",
+                "timestep_spacing": "trailing", "beta_start": 0.0001, "beta_end": 0.02, "steps_offset": 0,
             ])
         #expect(try video("tuned") == trained)
     }

@@ -66,6 +66,66 @@ struct TrainingTests {
         #expect(!page.contains(project.path("ft")))
     }
 
+    /// The scores of the last run, in the order of its variants.
+    private func curve(in folder: String = "out") throws -> [String] {
+        try clips.column(
+            "SELECT value FROM current_scores JOIN variants USING (run, variant) ORDER BY position",
+            in: folder)
+    }
+
+    @Test func allPointsOfACurveHaveTheSameParts() throws {
+        try finish("ft")
+        let checkpoint = project.path("ft/checkpoints/checkpoint-500")
+        try FileManager.default.createDirectory(atPath: checkpoint, withIntermediateDirectories: true)
+        try FileManager.default.copyItem(atPath: demo + "/unet", toPath: checkpoint + "/unet")
+        let vae = try Checkpoint.open(demo + "/vae")
+        let entries = try vae.weights.map { weight in
+            let tensor = try vae.tensor(weight.name)
+            return SafetensorsEntry(
+                weight.name, weight.name == "decoder.conv_out.weight" ? tensor.mapped { $0 / 2 } : tensor)
+        }
+        try FileManager.default.removeItem(atPath: project.path("ft/final_checkpoint/vae/\(Self.file)"))
+        try SafetensorsWriter.write(entries, to: project.path("ft/final_checkpoint/vae/\(Self.file)"))
+
+        let curves = try ["--weights demo", "--generator-weights demo"].map { weights in
+            try clips.run("sweep clips --model ft \(weights) \(quick) --no-report --out out")
+            return try curve()
+        }
+        #expect(curves.map { Set($0).count } == [1, 1])
+        #expect(curves[0] != curves[1])
+    }
+
+    @Test func aLinkedCheckpointHasTheSizeAndStrideOfItsTraining() throws {
+        try save(step: 500, of: "ft")
+        try project.write("train_data: {sample_size: 32, sample_stride: [4, 6]}", to: "ft/config.yaml")
+        try FileManager.default.createSymbolicLink(
+            atPath: project.path("best"), withDestinationPath: "ft/checkpoints/checkpoint-500")
+        try clips.run("sweep clips --model best --weights demo \(quick) --no-report --out out")
+        let values: [String] = try clips.column(
+            "SELECT value FROM variant_settings WHERE setting IN ('frame-stride', 'width') ORDER BY setting",
+            in: "out")
+        #expect(values == ["4", "32"])
+    }
+
+    @Test func aResumedTrainingIsOneCurve() throws {
+        for step in [100, 200, 300] { try save(step: step, of: "outputs/a") }
+        for step in [300, 400] { try save(step: step, of: "outputs/b") }
+        let resumption = "resume_from_checkpoint: /elsewhere/a/checkpoints/checkpoint-200"
+        try project.write(resumption, to: "outputs/b/config.yaml")
+        try project.write(
+            Data(count: 100), to: "outputs/crashed/checkpoints/checkpoint-100/unet/\(Self.file)")
+        let sweep = "sweep clips --model outputs --weights demo \(quick) --no-report --out out"
+        #expect(try clips.run(sweep).errors.contains("crashed/checkpoints/checkpoint-100"))
+        let folders: [String] = try clips.column(
+            "SELECT substr(value, -28, 1) FROM variant_settings WHERE is_factor ORDER BY level", in: "out")
+        #expect(folders == ["a", "a", "b", "b"])
+
+        try FileManager.default.removeItem(atPath: project.path("outputs/a/checkpoints/checkpoint-300"))
+        try save(step: 500, of: "outputs/c")
+        try project.write(resumption, to: "outputs/c/config.yaml")
+        #expect(try clips.run(sweep + " --dry-run").output.contains("model (a, b, c)"))
+    }
+
     @Test func everyWayToNameCheckpointsSharesTheirVideos() throws {
         for step in [500, 1000, 2000] { try save(step: step, of: "ft") }
         try finish("ft")

@@ -48,7 +48,7 @@ struct BundledFactory: ModelFactory {
     /// Everything but weights and options.
     var setup: GeneratorSetup
     private let commonWeights: String
-    private let otherWeights: WeightChoice
+    private let otherWeights: OtherWeights
     private let standsInForOfficial: Bool
     private var builtByNetworks: [Networks: BuiltGenerator] = [:]
 
@@ -58,7 +58,7 @@ struct BundledFactory: ModelFactory {
     ///   - standsInForOfficial: whether random weights take the place of official ones, which a dry run may lack.
     init(
         _ type: any BundledGenerator.Type, _ setup: GeneratorSetup, weights: String,
-        otherWeights: WeightChoice, standsInForOfficial: Bool
+        otherWeights: OtherWeights, standsInForOfficial: Bool
     ) {
         self.type = type
         self.setup = setup

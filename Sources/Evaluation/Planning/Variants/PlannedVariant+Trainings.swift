@@ -1,6 +1,29 @@
 import Analysis
+import Checkpoints
+import Files
 
 extension [PlannedVariant] {
+    /// The same variants, with the checkpoints of a resumed training under the name of its first folder.
+    var joiningResumedTrainings: [PlannedVariant] {
+        let checkpoints = map { planned -> TrainingCheckpoint? in
+            guard let setting = planned.variant.weightsSetting, setting.checkpoint != nil else { return nil }
+            return TrainingCheckpoint(setting.value)
+        }
+        let trainings = ResumedTrainings(checkpoints.compactMap(\.self))
+        var joined = self
+        for (index, checkpoint) in checkpoints.enumerated() {
+            guard let checkpoint, case let series = trainings.series(of: checkpoint),
+                series != checkpoint.series
+            else { continue }
+            joined[index].variant.settings = self[index].variant.settings?.map { setting in
+                var named = setting
+                named.checkpoint?.training = series.fileName
+                return named
+            }
+        }
+        return joined
+    }
+
     /// The same variants, with each training as a model of its own if one factor lists several checkpoints of several
     /// trainings.
     ///

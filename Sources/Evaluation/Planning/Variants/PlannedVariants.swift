@@ -28,9 +28,7 @@ struct PlannedVariants {
         let design = try PlannedDesign(listed, configuration)
         all = design.variants
         variants = try Self.narrowed(all, to: configuration.onlyVariants)
-        let skipped = configuration.generators.flatMap(\.skippedCheckpoints).map {
-            "\($0) is skipped, because it is incomplete; if it is still being written, repeat the command later"
-        }
+        let skipped = configuration.generators.flatMap(\.skippedCheckpoints)
         notes = (design.notes + skipped).map(Note.routine)
         settings = testSet.protocolSettings
         if testSet.definition.source != .user {

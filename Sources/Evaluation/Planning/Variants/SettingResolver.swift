@@ -55,10 +55,13 @@ package struct SettingResolver {
     }
 
     /// Returns the sources for the parts that a U-Net checkpoint lacks: the weights that it overrides, then those of the run.
-    package func otherWeights(of choice: ChosenGenerator, before common: String) -> WeightChoice {
+    package func otherWeights(of choice: ChosenGenerator, before common: String) -> OtherWeights {
         let replaced = all(for: choice).filter { $0.name == VariantSetting.weights }.dropLast().reversed()
         let texts = replaced.filter { !$0.isFactor && !$0.values[0].isDefault }.map(\.values[0].text)
-        return .list((texts + [common]).map { WeightChoice($0) })
+        let checkpoints = weights(of: choice, otherwise: common).compactMap { TrainingCheckpoint($0) }
+        return OtherWeights(
+            named: texts.map { WeightChoice($0) }, common: WeightChoice(common),
+            trainings: ResumedTrainings(checkpoints))
     }
 
     /// Every combination of the options that decide which networks generate a model's first frames.

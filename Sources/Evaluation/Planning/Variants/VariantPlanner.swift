@@ -91,7 +91,7 @@ struct VariantPlanner {
         collectVariants(of: models)
         if models.contains(where: { !$0.isControl }) { warnings = testSetSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
-        let retrained = RetrainedAblation(variants.separatingTrainings)
+        let retrained = RetrainedAblation(variants.joiningResumedTrainings.separatingTrainings)
         variants = retrained.variants
         warnings += retrained.warnings
         nameUnusedSettings(of: models)

@@ -64,7 +64,10 @@ package struct NeededWeights: Sendable {
         locator: WeightLocator = .standard
     ) {
         self.locator = locator
-        add(id, weights: weights, beside: .official, options: options)
+        add(
+            id, weights: weights,
+            beside: OtherWeights(named: [], common: .official, trainings: ResumedTrainings([])),
+            options: options)
     }
 
     /// The published lists of prompts that runs name. No plan can be made without them.
@@ -168,7 +171,7 @@ package struct NeededWeights: Sendable {
 
     /// Adds the missing official files of a generator. Networks without published weights add none.
     private mutating func add(
-        _ generator: String, weights: String, beside others: WeightChoice, options: GeneratorOptionValues
+        _ generator: String, weights: String, beside others: OtherWeights, options: GeneratorOptionValues
     ) {
         // Weights that cannot be used need nothing. Planning reports them.
         let models = try? GeneratorRegistry.models(

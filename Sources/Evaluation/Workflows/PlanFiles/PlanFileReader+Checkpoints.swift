@@ -18,37 +18,62 @@ extension PlanFileReader {
     /// The checkpoints of one entry under `models`.
     struct CheckpointEntry {
         var checkpoints: [TrainingCheckpoint]
+        /// Whether a folder or wildcard has found them. Otherwise the entry names one checkpoint.
+        var areFound: Bool
         /// ConsistI2V with the name and the options of the entry.
         var generator: NamedGenerator
         /// The index in the plan's list of generators at which this one belongs.
         var insertionIndex: Int
     }
 
+    private struct EntryCheckpoint {
+        var checkpoint: TrainingCheckpoint
+        var entry: CheckpointEntry
+        /// Why it is skipped, if it is.
+        var obstacle: String?
+
+        init(_ checkpoint: TrainingCheckpoint, of entry: CheckpointEntry) {
+            self.checkpoint = checkpoint
+            self.entry = entry
+            if !checkpoint.isComplete {
+                obstacle = "it is incomplete; if it is still being written, repeat the command later"
+            } else if entry.areFound {
+                obstacle = ConsistI2VModel.obstacle(toRunning: checkpoint)?.withoutFullStop
+            }
+        }
+    }
+
     /// Adds a generator for each training. Entries of one training share it if they have the same name and options.
     func addTrainings(of entries: [CheckpointEntry], to generators: inout [NamedGenerator]) {
-        let members = entries.flatMap { entry in entry.checkpoints.map { (checkpoint: $0, entry: entry) } }
-        let trainings = members.grouped { member in
-            let choice = member.entry.generator.choice
-            return [member.checkpoint.series, choice.name ?? ""] + choice.settings.map(\.words)
-        }
-        let allSeries = members.map(\.checkpoint.series).uniqued()
-        // The last is inserted first, so that the indices of the earlier ones stay valid.
-        for training in trainings.reversed() {
-            let checkpoints = training.map(\.checkpoint).uniqued()
-            var generator = training[0].entry.generator
-            let title = Self.title(of: checkpoints[0].series, among: allSeries)
-            let complete = checkpoints.filter(\.isComplete)
-            guard !complete.isEmpty else {
+        let listed = entries.flatMap { entry in entry.checkpoints.map { EntryCheckpoint($0, of: entry) } }
+        let usable = listed.filter { $0.obstacle == nil }
+        let resumed = ResumedTrainings(usable.map(\.checkpoint))
+        let usableSeries = Set(usable.map(\.checkpoint.series))
+        var skipped: [String] = []
+        for member in listed {
+            guard let obstacle = member.obstacle else { continue }
+            let isMissed = !member.entry.areFound && !usableSeries.contains(member.checkpoint.series)
+            if usable.isEmpty || isMissed {
                 problems.add(
-                    "models: “\(title)” has no complete checkpoint; wait until the training has written one",
-                    at: generator.line)
-                continue
+                    "models: \(member.checkpoint.path) cannot be run: \(obstacle)",
+                    at: member.entry.generator.line)
             }
+            skipped.append("\(member.checkpoint.path) is skipped: \(obstacle)")
+        }
+
+        let trainings = usable.grouped { member in
+            let choice = member.entry.generator.choice
+            return [resumed.series(of: member.checkpoint), choice.name ?? ""] + choice.settings.map(\.words)
+        }
+        let allSeries = usable.map { resumed.series(of: $0.checkpoint) }.uniqued()
+        // The last is inserted first, so that the indices of the earlier ones stay valid.
+        for (index, training) in trainings.enumerated().reversed() {
+            let checkpoints = resumed.curve(of: training.map(\.checkpoint).uniqued())
+            var generator = training[0].entry.generator
+            let title = Self.title(of: resumed.series(of: checkpoints[0]), among: allSeries)
             generator.choice.name = generator.choice.name ?? title
-            generator.choice.settings.insert(Self.weightsSetting(of: complete), at: 0)
-            generator.choice.skippedCheckpoints = checkpoints.filter { !complete.contains($0) }.map {
-                "\($0.name) of \(title)"
-            }
+            generator.choice.settings.insert(Self.weightsSetting(of: checkpoints), at: 0)
+            if index == 0 { generator.choice.skippedCheckpoints = skipped.uniqued() }
             generators.insert(generator, at: min(training[0].entry.insertionIndex, generators.count))
         }
     }

@@ -91,7 +91,7 @@ extension PlanFileReader {
                 }
                 checkpointEntries.append(
                     CheckpointEntry(
-                        checkpoints: checkpoints,
+                        checkpoints: checkpoints, areFound: TrainingCheckpoint(path(id.value)) == nil,
                         generator: generator(ConsistI2VGenerator.id, at: id.line, ownFields),
                         insertionIndex: generators.count))
             } else if let program = program(id.value) {

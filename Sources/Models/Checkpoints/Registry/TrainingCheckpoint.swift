@@ -16,11 +16,24 @@ package struct TrainingCheckpoint: Sendable, Hashable {
 
     private static let unet = "unet"
     private static let average = "unet_ema"
-    private static let stepsFolder = "checkpoints"
+    static let stepsFolder = "checkpoints"
 
     /// Returns nil unless the path is a folder `unet` or `unet_ema`, a file in one, or a folder that has a `unet`.
+    ///
+    /// A link from outside into a training stands for its target, which has the training's settings.
     package init?(_ given: String) {
-        let path = URL(fileURLWithPath: given).standardizedFileURL.path
+        let url = URL(fileURLWithPath: given).standardizedFileURL
+        let named = TrainingCheckpoint(at: url.path)
+        // The file itself may be a further link, as in the cache of the Hugging Face Hub.
+        let inRealFolder = url.deletingLastPathComponent().resolvingSymlinksInPath()
+            .appendingPathComponent(url.lastPathComponent)
+        let paths = [url, inRealFolder, url.resolvingSymlinksInPath()].map(\.path).uniqued()
+        let inTraining = paths.compactMap { TrainingCheckpoint(at: $0) }.first(where: \.isInTraining)
+        guard let checkpoint = inTraining ?? named else { return nil }
+        self = checkpoint
+    }
+
+    private init?(at path: String) {
         let component = PathKind(at: path) == .file ? path.parentFolder : path
         if [Self.unet, Self.average].contains(component.fileName), PathKind(at: component) == .folder {
             self.init(
@@ -30,6 +43,14 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         } else {
             return nil
         }
+    }
+
+    /// A checkpoint that has had this `path`, and need not exist any more.
+    package init(formerlyAt path: String) {
+        let component = [path, path.parentFolder].first { [Self.unet, Self.average].contains($0.fileName) }
+        self.init(
+            path: path, folder: component?.parentFolder ?? path,
+            isAverage: component?.fileName == Self.average)
     }
 
     private init(path: String, folder: String, isAverage: Bool) {
@@ -49,6 +70,13 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         guard position != nil else { return folder }
         let parent = folder.parentFolder
         return parent.fileName == Self.stepsFolder ? parent.parentFolder : parent
+    }
+
+    /// The path of its training's configuration, which may not exist.
+    package var configurationFile: String { "\(training)/\(TrainingConfiguration.fileName)" }
+
+    private var isInTraining: Bool {
+        folder.parentFolder.fileName == Self.stepsFolder || PathKind(at: configurationFile) == .file
     }
 
     /// A key that is equal for the checkpoints of one training run. Its moving averages are a separate series.

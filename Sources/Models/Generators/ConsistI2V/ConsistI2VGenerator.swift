@@ -42,8 +42,27 @@ package struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchG
         let isDemoSize = model.isDemoSizeWithAnyConditioning
         var setup = setup
         setup.prescribed.merge(model.trainedOptions) { _, trained in trained }
-        return setup.settings(
+        var settings = setup.settings(
             over: ConsistI2VSettings(preset: isDemoSize ? .demo : .released), isDemoSize: isDemoSize)
+        let isStrideGiven = (setup.options[strideOption] ?? setup.prescribed[strideOption]) != nil
+        if let trained = model.training?.frameStrides, !isStrideGiven {
+            settings.frameStride = min(max(settings.frameStride, trained.lowerBound), trained.upperBound)
+        }
+        return settings
+    }
+
+    private static let strideOption = "frame-stride"
+
+    /// Only an option or a test set's protocol can set a stride that the checkpoint has not seen.
+    private var strideWarning: String? {
+        guard let trained = model.training?.frameStrides, !model.isSmall,
+            !trained.contains(settings.frameStride)
+        else { return nil }
+        let strides = [trained.lowerBound, trained.upperBound].uniqued().map { "\($0)" }.joined(
+            separator: " to ")
+        return
+            "the checkpoint was trained with frame stride \(strides), but an option or the test set's protocol sets "
+            + "\(settings.frameStride); to follow the training, use --\(Self.strideOption) \(trained.lowerBound)"
     }
 
     /// - Throws: `GeneratorError.setting` for the first setting that is out of range, `MediaError` for a layout video
@@ -99,6 +118,7 @@ package struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchG
         abilities.describe(model)
         abilities.describe(settings.guidance)
         if let configurationWarning { abilities.warnings.append(configurationWarning) }
+        if let strideWarning { abilities.warnings.append(strideWarning) }
         if model.isSmall {
             abilities.isSmallModel = true
             abilities.warnings += settings.warningsForSmallModel
@@ -106,6 +126,9 @@ package struct ConsistI2VGenerator: BundledGenerator, StreamingGenerator, BatchG
         }
         abilities.hasOwnCheckpoint = model.training != nil
         abilities.trainedOptions = model.trainedOptions
+        if model.training?.frameStrides?.contains(settings.frameStride) == true, !model.isSmall {
+            abilities.trainedOptions[Self.strideOption] = .integer(settings.frameStride)
+        }
         abilities.components = Self.descriptor.components
         abilities.trainedWithout = ConsistI2VComponent.all.filter {
             $0.isMissing(from: model.configuration.unet)

@@ -1,44 +1,165 @@
 import Checkpoints
 import Files
 import Foundation
+import Hashing
 import Networks
+
+/// Where a command's U-Nets may get the other parts of their model.
+package struct OtherWeights: Sendable {
+    /// The generator's weights that the user has named in addition to its checkpoints, in order of preference.
+    var named: [WeightChoice]
+    /// The weights of the whole command.
+    var common: WeightChoice
+    var trainings: ResumedTrainings
+
+    package init(named: [WeightChoice], common: WeightChoice, trainings: ResumedTrainings) {
+        self.named = named.flatMap(\.entries)
+        self.common = common
+        self.trainings = trainings
+    }
+
+    var all: WeightChoice { .list(named + [common]) }
+}
 
 // An intermediate checkpoint has only a U-Net, so its VAE and text encoder come from another model.
 extension ConsistI2VModel {
     private static let otherParts: [Component] = [.autoencoder, .textEncoder]
 
+    /// The starting models whose VAE and text encoder are the official ones, in lower case.
+    private static let officialStartingModels = ["stable-diffusion-2-1-base", "consisti2v"]
+
     /// The weights with the sources of the parts that a lone U-Net lacks. Other weights are returned as they are.
     ///
-    /// The command's weights go before the training's final model, so that the end of a training changes no earlier video.
+    /// All checkpoints of a training get the same parts: those that the user has named, or else those of its final model. The
+    /// command's weights stand in for equal parts, so that the end of a training changes no earlier video.
     ///
-    /// - Parameter others: the command's other weights, in order of preference.
-    /// - Throws: `GeneratorError.modelFile` if nothing fits the U-Net.
-    package static func completing(_ weights: WeightChoice, with others: WeightChoice, locator: WeightLocator)
+    /// - Throws: `GeneratorError.modelFile` if nothing fits the U-Net, or if the parts of its training are unknown.
+    package static func completing(_ weights: WeightChoice, with others: OtherWeights, locator: WeightLocator)
         throws -> WeightChoice
     {
         guard case .path(let path) = weights else { return weights }
         let unetPath = try locator.resolve(path, for: ConsistI2VUNet.name)
-        guard !ModelFolder.hasOtherParts(beside: URL(fileURLWithPath: unetPath)) else { return weights }
+        let checkpoint = TrainingCheckpoint(unetPath)
+        let named = others.named.map(withResourceFolder)
+        if ModelFolder.hasOtherParts(beside: URL(fileURLWithPath: unetPath)) {
+            // A final model is a point of its training's curve, so named parts replace its own.
+            guard checkpoint?.name == VariantSetting.finalCheckpoint, !named.isEmpty,
+                let suppliers = try suppliers(among: (named + [weights])[...], locator),
+                try !haveSameParts(suppliers, as: weights, locator, ifUnknown: false)
+            else { return weights }
+            return .list([.path(unetPath)] + suppliers.uniqued())
+        }
 
-        let unet: ConsistI2VConfig? = try UNetFile(unetPath, givenAs: path).configuration()
-        let finalModel = TrainingCheckpoint(unetPath)?.finalModel
-        var sources = others.entries.map(withResourceFolder)
-        if let finalModel, PathKind(at: finalModel) == .folder { sources.append(.path(finalModel)) }
+        let finalModel = checkpoint.flatMap { TrainingCheckpoint(others.trainings.finalModel(of: $0)) }
+            .flatMap {
+                $0.isComplete && PathKind(at: $0.folder + "/vae") == .folder
+                    ? WeightChoice.path($0.folder) : nil
+            }
+        let sources = others.all.entries.map(withResourceFolder) + [finalModel].compactMap(\.self)
+        guard
+            var suppliers = try fittingSuppliers(
+                among: sources, of: UNetFile(unetPath, givenAs: path), locator)
+        else {
+            throw GeneratorError.modelFile(
+                path: path, expected: "a VAE and a text encoder that fit its U-Net",
+                found: "none in the weights \(others.all) or in a final_checkpoint of its training",
+                advice:
+                    "Name the model that the training started from: --weights MODEL,official, or \(path),MODEL."
+            )
+        }
+
+        guard !suppliers.allSatisfy(named.contains) else { return .list([weights] + suppliers.uniqued()) }
+        if let finalModel {
+            if try !haveSameParts(suppliers, as: finalModel, locator, ifUnknown: true) {
+                suppliers = suppliers.map { named.contains($0) ? $0 : finalModel }
+            }
+        } else if let checkpoint, named.isEmpty, suppliers.allSatisfy({ $0 == .official }) {
+            try requireOfficialStart(of: checkpoint, locator)
+        }
+        return .list([weights] + suppliers.uniqued())
+    }
+
+    /// The first sources of a VAE and a text encoder that fit a U-Net; nil if there are none.
+    private static func fittingSuppliers(
+        among sources: [WeightChoice], of file: UNetFile, _ locator: WeightLocator
+    ) throws -> [WeightChoice]? {
+        let unet: ConsistI2VConfig? = try file.configuration()
         for start in sources.indices {
             guard let suppliers = try suppliers(among: sources[start...], locator) else { continue }
-            var configuration = ConsistI2VUNet.fullConfiguration
             // A U-Net without a configuration takes that of the model which supplies the rest.
-            guard let unet else { return .list([weights] + suppliers.uniqued()) }
+            guard let unet else { return suppliers }
+            var configuration = ConsistI2VUNet.fullConfiguration
             configuration.unet = unet
             try read(.autoencoder, of: suppliers[0], into: &configuration.autoencoder, locator)
             try read(.textEncoder, of: suppliers[1], into: &configuration.textEncoder, locator)
-            if fits(configuration) { return .list([weights] + suppliers.uniqued()) }
+            if fits(configuration) { return suppliers }
         }
+        return nil
+    }
+
+    /// Whether the suppliers' parts equal those of a model, apart from the precision of their files.
+    ///
+    /// - Parameter ifUnknown: the answer for a part without a file: one with random weights, or one that is not downloaded yet.
+    private static func haveSameParts(
+        _ suppliers: [WeightChoice], as model: WeightChoice, _ locator: WeightLocator, ifUnknown: Bool
+    ) throws -> Bool {
+        try zip(otherParts, suppliers).allSatisfy { part, supplier in
+            guard let own = try file(of: part, in: model, locator),
+                let other = try file(of: part, in: supplier, locator)
+            else { return ifUnknown }
+            guard own != other else { return true }
+            // Every checkpoint of a training asks the same question.
+            let stamp = FileStamp.current(other)
+            return try FileDigests.current.fact("values of \(stamp.path) \(stamp.text)", about: own) {
+                try Checkpoint.open(own).hasSameValues(as: Checkpoint.open(other))
+            }
+        }
+    }
+
+    private static func file(of part: Component, in source: WeightChoice, _ locator: WeightLocator) throws
+        -> String?
+    {
+        guard source == .official else { return try locator.file(of: network(part), in: source) }
+        return locator.officialFile(for: try OfficialFile.file(for: network(part)))?.path
+    }
+
+    /// Throws if a training has started from a model that may have other parts than the official ones.
+    private static func requireOfficialStart(of checkpoint: TrainingCheckpoint, _ locator: WeightLocator)
+        throws
+    {
+        let configuration = TrainingConfiguration(file: checkpoint.configurationFile)
+        guard let start = configuration?.text("pretrained_model_path") else { return }
+        let isOfficial: Bool
+        if PathKind(at: start + "/vae") == .folder {
+            isOfficial = try haveSameParts(
+                [.official, .official], as: .path(start), locator, ifUnknown: true)
+        } else {
+            // The cache of the Hugging Face Hub has paths such as `models--OWNER--NAME/snapshots/COMMIT`.
+            let repository = start.lowercased().components(separatedBy: "/snapshots/")[0]
+            let name = repository.replacing("--", with: "/").split(separator: "/").last ?? ""
+            isOfficial = officialStartingModels.contains(String(name))
+        }
+        guard !isOfficial else { return }
         throw GeneratorError.modelFile(
-            path: path, expected: "a VAE and a text encoder that fit its U-Net",
-            found: "none in the weights \(others) or in a final_checkpoint of its training",
-            advice:
-                "Name the model that the training started from: --weights MODEL,official, or \(path),MODEL.")
+            path: checkpoint.configurationFile,
+            expected: "a starting model whose VAE and text encoder are known",
+            found: "“\(start)”",
+            advice: "Name its folder with --generator-weights MODEL. If it has the official parts, write "
+                + "--generator-weights official.")
+    }
+
+    /// Says why the built-in generator cannot run a checkpoint; nil if its configuration shows no obstacle.
+    package static func obstacle(toRunning checkpoint: TrainingCheckpoint) -> String? {
+        do {
+            let unet = checkpoint.path == checkpoint.folder ? checkpoint.folder + "/unet" : checkpoint.path
+            let file = UNetFile(try Checkpoint.open(unet).path, givenAs: checkpoint.path)
+            let configuration: ConsistI2VConfig? = try file.configuration()
+            try configuration?.validate()
+            try file.schedule()?.validate()
+            return nil
+        } catch {
+            return error.readableDescription
+        }
     }
 
     /// In a list, a built-in model supplies all parts or none. Its folder supplies single ones.

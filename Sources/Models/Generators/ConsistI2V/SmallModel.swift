@@ -8,7 +8,8 @@ extension ConsistI2VModel {
 
     /// Like `open`, but `small` is this model instead of the demo's.
     static func openIncludingSmall(_ setup: GeneratorSetup) throws -> ConsistI2VModel {
-        let weights = try completing(setup.weights, with: .official, locator: setup.locator)
+        let others = OtherWeights(named: [], common: .official, trainings: ResumedTrainings([]))
+        let weights = try completing(setup.weights, with: others, locator: setup.locator)
         let sources = try setup.locator.sources(of: Component.allCases.map(network), in: weights)
         guard weights.prefersSmall, sources.allSatisfy({ $0 == .demo }) else {
             return try open(weights, size: setup.size ?? .full, locator: setup.locator)

@@ -62,7 +62,7 @@ extension DiffusionModel {
             guard let path = try locator.file(of: UNet.name, in: source) else { continue }
             let file = UNetFile(path, givenAs: source.description)
             configuration.unet = try file.configuration() ?? configuration.unet
-            if let schedule = try file.schedule(over: configuration.scheduler) {
+            if let schedule = try file.schedule() {
                 configuration.scheduler = schedule
                 scheduleSource = source
             }

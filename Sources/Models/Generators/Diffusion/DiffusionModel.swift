@@ -320,8 +320,7 @@ extension DiffusionModel {
             unet: try unet?.configuration() ?? folder.decode("unet/config.json"),
             autoencoder: try folder.decode("vae/config.json"),
             textEncoder: try folder.decode("text_encoder/config.json"),
-            scheduler: try unet?.schedule(over: UNet.fullConfiguration.scheduler)
-                ?? folder.decode("scheduler/scheduler_config.json"))
+            scheduler: try unet?.schedule() ?? folder.decode("scheduler/scheduler_config.json"))
         try checkFit(of: configuration, place: folder.path)
         return try DiffusionModel(
             configuration, source: weights, tokenizer: folder.tokenizer(), warnings: unet?.warnings ?? [],

@@ -15,8 +15,12 @@ struct UNetFile {
 
     /// - Parameter given: the path that the user wrote.
     init(_ path: String, givenAs given: String) {
-        self.path = URL(fileURLWithPath: path).standardizedFileURL.path
-        self.given = given
+        self.path = Self.followingLinks(path)
+        self.given = Self.followingLinks(given)
+    }
+
+    private static func followingLinks(_ path: String) -> String {
+        TrainingCheckpoint(path)?.path ?? URL(fileURLWithPath: path).standardizedFileURL.path
     }
 
     /// Whether its folder is a component of a model, and not just any place for files.
@@ -33,101 +37,90 @@ struct UNetFile {
         return isInComponent && PathKind(at: file) == .file ? try ModelFolder.decode(file) : nil
     }
 
-    /// Its own schedule; nil if it has none.
-    ///
-    /// - Parameter base: has the values that a training configuration leaves out.
-    func schedule(over base: DDIMSchedulerConfig) throws -> DDIMSchedulerConfig? {
-        let file = modelFolder + "/scheduler/scheduler_config.json"
-        FileDigests.current.see(file)
-        if PathKind(at: file) == .file { return try ModelFolder.decode(file) }
+    /// The schedule that lies beside it, or else that of its training's configuration or final model; nil if there is none.
+    func schedule() throws -> DDIMSchedulerConfig? {
+        if let own = try Self.schedule(ofModel: modelFolder) { return own }
         for file in trainingFiles {
-            if let schedule = try Self.trainingSchedule(in: file, over: base) { return schedule }
+            if let schedule = try Self.trainingSchedule(in: file) { return schedule }
         }
-        return nil
+        return try TrainingCheckpoint(path).flatMap { try Self.schedule(ofModel: $0.finalModel) }
+    }
+
+    private static func schedule(ofModel folder: String) throws -> DDIMSchedulerConfig? {
+        let file = folder + "/scheduler/scheduler_config.json"
+        FileDigests.current.see(file)
+        guard PathKind(at: file) == .file else { return nil }
+        let schedule: DDIMSchedulerConfig = try ModelFolder.decode(file)
+        return schedule
     }
 
     /// Where the configuration of its training run may be, the nearest first.
     private var trainingFiles: [String] {
         let above = modelFolder.parentFolder
         let run = (above as NSString).lastPathComponent == "checkpoints" ? above.parentFolder : above
-        return [modelFolder, run].map { $0 + "/config.yaml" }
+        return [modelFolder, run].map { "\($0)/\(TrainingConfiguration.fileName)" }
     }
 
     var training: TrainingSettings {
-        for file in trainingFiles { FileDigests.current.see(file) }
-        let contents = trainingFiles.compactMap(FileManager.default.contents)
-        func block(_ key: String) -> String {
-            contents.lazy.compactMap { Self.block(key, in: $0) }.first ?? ""
-        }
-        return TrainingSettings(unet: block("unet_additional_kwargs:"), data: block("train_data:"))
+        let configurations = trainingFiles.compactMap(TrainingConfiguration.init)
+        func block(_ key: String) -> String { configurations.compactMap { $0.block(key) }.first ?? "" }
+        return TrainingSettings(unet: block("unet_additional_kwargs"), data: block("train_data"))
     }
 
     var warnings: [String] {
-        let isChosen = URL(fileURLWithPath: given).standardizedFileURL.path.hasPrefix(path.parentFolder)
+        let isChosen = given.hasPrefix(path.parentFolder)
         guard !isChosen, PathKind(at: modelFolder + "/unet_ema") == .folder else { return [] }
         return ["the weights in unet/ are used; for their moving average, name the folder unet_ema"]
     }
 
-    private static let scheduleKey = "noise_scheduler_kwargs:"
+    private static let scheduleKey = "noise_scheduler_kwargs"
     private static let longestSchedule = 2_000
 
-    private static func trainingSchedule(in file: String, over base: DDIMSchedulerConfig) throws
-        -> DDIMSchedulerConfig?
-    {
+    private static func trainingSchedule(in file: String) throws -> DDIMSchedulerConfig? {
         FileDigests.current.see(file)
         guard PathKind(at: file) == .file else { return nil }
         func failure(_ found: String) -> GeneratorError {
             .modelFile(
-                path: file, expected: "the arguments of DDIMScheduler under \(scheduleKey.dropLast())",
+                path: file, expected: "the arguments of DDIMScheduler under \(scheduleKey)",
                 found: found,
                 advice: "Correct the file, or put a scheduler folder beside the U-Net's.")
         }
-        guard let bytes = FileManager.default.contents(atPath: file) else {
+        guard let configuration = TrainingConfiguration(file: file) else {
             throw failure("a file that cannot be read")
         }
-        guard let block = Self.block(scheduleKey, in: bytes) else { return nil }
+        guard let block = configuration.block(scheduleKey) else { return nil }
         guard block.utf8.count <= longestSchedule, block.count(where: { "*[{".contains($0) }) < 2 else {
             throw failure("lists, aliases or a long text")
         }
         do {
-            return try YAMLDecoder().decode([String: Overlay].self, from: block).values.first?.applied(
-                to: base)
+            return try YAMLDecoder().decode([String: SchedulerArguments].self, from: block).values.first?
+                .schedule
         } catch {
             throw failure(ModelFolder.reason(error, format: "YAML"))
         }
     }
 
-    /// One top-level key with its value. The rest of the file is not parsed, because it may hold Python tags and aliases of any kind.
-    private static func block(_ key: String, in bytes: Data) -> String? {
-        let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
-            .drop { !$0.hasPrefix(key) }
-        guard let first = lines.first else { return nil }
-        return ([first] + lines.dropFirst().prefix { $0.first?.isWhitespace == true || $0.first == "#" })
-            .map { $0.prefix { $0 != "#" } }.joined(separator: "\n")
-    }
+    /// The training script passes these to diffusers' `DDIMScheduler`, so a key that is left out has the default of that class.
+    private struct SchedulerArguments: Decodable {
+        var schedule = DDIMSchedulerConfig()
 
-    /// Some keys of a schedule.
-    private struct Overlay: Decodable {
-        private let keys: ConfigReader
-
-        init(from decoder: any Decoder) throws { keys = try decoder.container(keyedBy: ConfigName.self) }
-
-        func applied(to base: DDIMSchedulerConfig) throws -> DDIMSchedulerConfig {
-            // Reading changes the boxes of a configuration in place, so it gets a copy.
-            let schedule = try JSONDecoder().decode(
-                DDIMSchedulerConfig.self, from: JSONEncoder().encode(base))
-            try schedule.read(keys)
-            return schedule
+        init(from decoder: any Decoder) throws {
+            schedule.betaStart = 0.0001
+            schedule.betaEnd = 0.02
+            schedule.stepsOffset = 0
+            schedule.clipSample = true
+            try schedule.read(decoder.container(keyedBy: ConfigName.self))
         }
     }
 }
 
-/// What the configuration of a training run says about its initial noise and the size of its videos.
+/// What the configuration of a training run says about its initial noise, and the size and frame stride of its videos.
 package struct TrainingSettings: Sendable {
     let noise: InitialNoise?
     let alpha: Double?
     /// The options `height` and `width`; empty if the size is unknown.
     let sizeOptions: GeneratorOptionValues
+    let frameStrides: ClosedRange<Int>?
 
     /// - Parameters:
     ///   - unet: the run's `unet_additional_kwargs`.
@@ -138,13 +131,22 @@ package struct TrainingSettings: Sendable {
         noise = method.flatMap { InitialNoise(rawValue: String($0.name)) }
         alpha = strength.flatMap { Double($0.number) }
 
-        // The size is one number, or a list of height and width in either of YAML's styles.
-        let size = data.firstMatch(
-            of: #/\bsample_size:(?:\s*!!\S+)?[\s\[-]*(?<height>[0-9]+)(?:\s*[,-]\s*(?<width>[0-9]+))?/#)
-        let height = size.flatMap { Int($0.height) }
-        let width = size?.width.flatMap { Int($0) } ?? height
+        let size = Self.pair("sample_size", in: data)
         sizeOptions = GeneratorOptionValues([
-            "height": height.map { .integer($0) }, "width": width.map { .integer($0) },
+            "height": size.map { .integer($0.first) }, "width": size.map { .integer($0.second) },
         ])
+        frameStrides = Self.pair("sample_stride", in: data).flatMap { ends in
+            1 <= ends.first && ends.first <= ends.second ? ends.first...ends.second : nil
+        }
+    }
+
+    /// Reads a list of two numbers in either of YAML's styles. A single number stands for both.
+    private static func pair(_ key: String, in block: String) -> (first: Int, second: Int)? {
+        let entries = block.matches(
+            of: #/\b(?<key>\w+):(?:\s*!!\S+)?[\s\[-]*(?<first>[0-9]+)(?:\s*[,-]\s*(?<second>[0-9]+))?/#)
+        guard let entry = entries.first(where: { $0.key == key }), let first = Int(entry.first) else {
+            return nil
+        }
+        return (first, entry.second.flatMap { Int($0) } ?? first)
     }
 }
