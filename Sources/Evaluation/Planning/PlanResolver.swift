@@ -50,7 +50,12 @@ public struct PlanResolver: Sendable {
         try Limits.check(configuration)
         var sources = try sources(configuration)
         try convert(&sources, toProtocol: configuration.comparison)
-        let variants = try PlannedVariants(sources, configuration)
+        let generated = try DeletedCheckpoints(
+            beside: sources.generators?.variants ?? [], configuration, host
+        ) {
+            try self.samples(of: sources, for: [])
+        }
+        let variants = try PlannedVariants(sources, generated: generated, configuration)
         try Limits.checkVideos(
             samples: sources.samples.count, variants.variants.map(\.variant), seeds: configuration.seeds.count
         )

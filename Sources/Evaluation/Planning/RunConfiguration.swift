@@ -149,6 +149,8 @@ public struct ChosenGenerator: Sendable, Hashable {
     package var settings: [GivenSetting] = []
     /// A sentence for each checkpoint that a folder or wildcard has found, but that cannot be run.
     package var skippedCheckpoints: [String] = []
+    /// The folders and wildcards that have found its checkpoints, as full paths.
+    package var checkpointSearches: [String] = []
     /// The position in the plan file, or nil for a generator that is given on the command line.
     public var place: Place?
 

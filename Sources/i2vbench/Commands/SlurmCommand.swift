@@ -110,6 +110,7 @@ extension SlurmCommand {
             var sweep = try options.evaluation()
             sweep.isOffline = offline
             sweep.context.keepsVideos = edits.keepVideos
+            sweep.context.isDivided = true
             let previews = try check(sweep)
             let scripts = try SlurmScripts(self, sweep)
             let device = sweep.plan.run.compute.device

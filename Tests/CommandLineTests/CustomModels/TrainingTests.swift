@@ -126,6 +126,25 @@ struct TrainingTests {
         #expect(try clips.run(sweep + " --dry-run").output.contains("model (a, b, c)"))
     }
 
+    @Test func aDeletedCheckpointStaysOnItsCurve() throws {
+        let sweep = "sweep clips --model ft --weights demo \(quick) --no-report --out out"
+        for step in [500, 1000] { try save(step: step, of: "ft") }
+        try clips.run(sweep)
+        let before = try curve()
+        let videos: [String] = try clips.column("SELECT path FROM current_scores", in: "out")
+
+        try FileManager.default.removeItem(atPath: project.path("ft/checkpoints/checkpoint-500"))
+        try save(step: 1500, of: "ft")
+        try clips.run(sweep)
+        #expect(try levels() == ["checkpoint-500", "checkpoint-1000", "checkpoint-1500"])
+        #expect(try Array(curve().prefix(2)) == before)
+
+        #expect(try clips.run(sweep + " --seeds 1").errors.contains("checkpoint-500"))
+        #expect(try levels() == ["checkpoint-1000", "checkpoint-1500"])
+        try clips.run("prune out --delete")
+        #expect(videos.count { FileManager.default.fileExists(atPath: project.path("out/\($0)")) } == 1)
+    }
+
     @Test func everyWayToNameCheckpointsSharesTheirVideos() throws {
         for step in [500, 1000, 2000] { try save(step: step, of: "ft") }
         try finish("ft")

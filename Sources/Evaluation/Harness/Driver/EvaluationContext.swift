@@ -45,6 +45,9 @@ package struct EvaluationContext: Sendable {
     package var originalStore: String?
     /// The id of the repeated run in `originalStore`. A limit on the number of samples selects the samples of that run.
     package var originalRun: Int64?
+    /// Whether the plan is divided into shards. All of them must resolve it alike, so it cannot have deleted checkpoints, which
+    /// each would know from its own database.
+    package var isDivided = false
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
 
@@ -87,6 +90,7 @@ package struct EvaluationContext: Sendable {
         var results = StoredResults(stores: stores, access: access)
         results.folder = store == nil ? folder : nil
         results.keepsVideos = keepsVideos
+        results.isDivided = isDivided
         results.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
         results.neighbours = { [self] in survey.programRecords(in: neighbours) }
         if let originalStore, let originalRun { results.original = (originalStore, originalRun) }

@@ -12,9 +12,10 @@ struct PlannedVariants {
     /// The notes on guessed factors and on the baseline.
     var notes: [Note]
 
-    init(_ sources: RunSources, _ configuration: RunConfiguration) throws {
+    /// - Parameter generated: the variants of the sources' generators.
+    init(_ sources: RunSources, generated: DeletedCheckpoints, _ configuration: RunConfiguration) throws {
         let testSet = sources.testSet
-        var listed = sources.generators?.variants ?? []
+        var listed = generated.variants
         guard !(listed + sources.finished.models).isEmpty else {
             throw RunnerError.noModels(testSet: testSet.id)
         }
@@ -29,7 +30,7 @@ struct PlannedVariants {
         all = design.variants
         variants = try Self.narrowed(all, to: configuration.onlyVariants)
         let skipped = configuration.generators.flatMap(\.skippedCheckpoints)
-        notes = (design.notes + skipped).map(Note.routine)
+        notes = (design.notes + skipped).map(Note.routine) + generated.notes
         settings = testSet.protocolSettings
         if testSet.definition.source != .user {
             notes += Self.otherTrainedSizes(of: variants, than: settings)

@@ -28,6 +28,8 @@ package struct StoredResults: PlanningHost {
     package var acceptsOtherPaths = false
     /// Reads the records of other results folders whose videos the command may take.
     package var neighbours: @Sendable () -> [ProgramRecord] = { [] }
+    /// See `EvaluationContext.isDivided`.
+    package var isDivided = false
     /// The run that is being reproduced.
     package var original: (store: String, run: Int64)?
 
@@ -72,6 +74,17 @@ package struct StoredResults: PlanningHost {
                 file.path = store.absolute(file.path)
                 return file
             }
+        }
+    }
+
+    package func storedCheckpoints() throws -> [(variant: Variant, paths: [String])] {
+        guard !isDivided, let path = stores.first, PathKind(at: path) == .file else { return [] }
+        let store = try Store(path: path, access: .readOnly)
+        defer { try? store.close() }
+        let variants = try store.runsByRequest().flatMap { try store.run($0).decodedPlan().variants }
+        return variants.uniqued().compactMap { variant in
+            guard let weights = variant.settings?.first(where: { $0.checkpoint != nil }) else { return nil }
+            return (variant, [weights.value] + store.pathsAfterMove(of: weights.value))
         }
     }
 

@@ -18,8 +18,8 @@ extension PlanFileReader {
     /// The checkpoints of one entry under `models`.
     struct CheckpointEntry {
         var checkpoints: [TrainingCheckpoint]
-        /// Whether a folder or wildcard has found them. Otherwise the entry names one checkpoint.
-        var areFound: Bool
+        /// The folder or wildcard that has found them; nil if the entry names one checkpoint.
+        var search: String?
         /// ConsistI2V with the name and the options of the entry.
         var generator: NamedGenerator
         /// The index in the plan's list of generators at which this one belongs.
@@ -37,7 +37,7 @@ extension PlanFileReader {
             self.entry = entry
             if !checkpoint.isComplete {
                 obstacle = "it is incomplete; if it is still being written, repeat the command later"
-            } else if entry.areFound {
+            } else if entry.search != nil {
                 obstacle = ConsistI2VModel.obstacle(toRunning: checkpoint)?.withoutFullStop
             }
         }
@@ -52,7 +52,7 @@ extension PlanFileReader {
         var skipped: [String] = []
         for member in listed {
             guard let obstacle = member.obstacle else { continue }
-            let isMissed = !member.entry.areFound && !usableSeries.contains(member.checkpoint.series)
+            let isMissed = member.entry.search == nil && !usableSeries.contains(member.checkpoint.series)
             if usable.isEmpty || isMissed {
                 problems.add(
                     "models: \(member.checkpoint.path) cannot be run: \(obstacle)",
@@ -73,6 +73,7 @@ extension PlanFileReader {
             let title = Self.title(of: resumed.series(of: checkpoints[0]), among: allSeries)
             generator.choice.name = generator.choice.name ?? title
             generator.choice.settings.insert(Self.weightsSetting(of: checkpoints), at: 0)
+            generator.choice.checkpointSearches = training.compactMap(\.entry.search).uniqued()
             if index == 0 { generator.choice.skippedCheckpoints = skipped.uniqued() }
             generators.insert(generator, at: min(training[0].entry.insertionIndex, generators.count))
         }

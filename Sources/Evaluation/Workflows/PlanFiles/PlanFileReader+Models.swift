@@ -91,7 +91,8 @@ extension PlanFileReader {
                 }
                 checkpointEntries.append(
                     CheckpointEntry(
-                        checkpoints: checkpoints, areFound: TrainingCheckpoint(path(id.value)) == nil,
+                        checkpoints: checkpoints,
+                        search: TrainingCheckpoint(path(id.value)) == nil ? path(id.value) : nil,
                         generator: generator(ConsistI2VGenerator.id, at: id.line, ownFields),
                         insertionIndex: generators.count))
             } else if let program = program(id.value) {

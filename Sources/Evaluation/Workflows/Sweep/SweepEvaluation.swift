@@ -109,6 +109,8 @@ public struct SweepEvaluation: Sendable {
         }
         if part == .whole {
             context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() }
+        } else {
+            context.isDivided = true
         }
         var driver = try EvaluationDriver(plan, only: filter, context: context)
         driver.part = part
@@ -152,6 +154,7 @@ public struct SweepEvaluation: Sendable {
     {
         var driver = try driver()
         driver.part = .joined
+        driver.context.isDivided = true
         driver.context.otherStores += shards.map { SweepFolder($0).store }
         driver.storage = MergedStorage(
             planFile: plan.run.request?.operands.first ?? plan.file, shards: shards, target: folder,
