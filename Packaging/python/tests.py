@@ -127,6 +127,24 @@ class PackageTests(unittest.TestCase):
         video = i2vbench.generate(image, "a ball", "ball.mp4", weights="demo", options={"steps": 2}, progress=False)
         self.assertGreater(video.stat().st_size, 1000)
 
+    def test_a_training_is_logged_by_step(self) -> None:
+        levels = {f"ft (weights {name})": name for name in ("checkpoint-1000", "checkpoint-500", "final_checkpoint")}
+        systems = [
+            {"name": name, "metrics": {"psnr": {"value": value, "error": None, "n": 2}}} for value, name in enumerate(levels)
+        ]
+        result = i2vbench.Result(
+            {"order": ["psnr"], "systems": systems, "videos": 6, "left_out": [], "failures": [], "notes": []}
+        )
+        tracker = mock.Mock()
+        with mock.patch.object(i2vbench.Result, "factors", {"generator-weights": levels}):
+            result.log_to_tensorboard(tracker)
+            result.log_to_tensorboard(tracker, step=7)
+            result.log_to_wandb(tracker)
+        scalars = [call[0] for call in tracker.add_scalar.call_args_list]
+        self.assertEqual(scalars[:2], [("i2vbench/ft/psnr", 1, 500), ("i2vbench/ft/psnr", 0, 1000)])
+        self.assertEqual([step for _, _, step in scalars[2:]], [None, 7, 7, 7])
+        self.assertEqual(tracker.log.call_args_list[0], mock.call({"i2vbench_ft_psnr": 1, "i2vbench_step": 500}))
+
     def test_names_for_trackers(self) -> None:
         names = ["ours (step 5k)", "ours [step 5k]", "wan2.1+lora", "雪", "../a//b", "x" * 255]
         value = {"value": 1.0, "error": None, "n": 2}

@@ -143,6 +143,16 @@ class VideoScore:
     reason: Optional[str]
 
 
+@dataclass(frozen=True)
+class _CurvePoint:
+    #: The variant's name without its checkpoint.
+    curve: str
+    step: int
+
+
+_WANDB_STEP = "i2vbench_step"
+
+
 class Result:
     """The values of a run. ``result["fvd"]`` is a :class:`Value`; a notebook shows the whole table."""
 
@@ -214,7 +224,7 @@ class Result:
         """A ``pandas.DataFrame`` with a row for each variant and metric.
 
         ``lower`` and ``upper`` are the 95 % confidence interval. Numbers are unscaled; reports multiply them by ``scale``.
-        This and the other data frames end with a column for each of the :attr:`factors`.
+        This and the other data frames end with a column for each of the :attr:`factors`, and ``step`` if there are checkpoints.
         """
         rows = [
             (system, metric, value.value, value.error, value.n, *(value.interval or (None, None)), value.scale)
@@ -265,10 +275,23 @@ class Result:
         return found
 
     def _with_factors(self, frame: Any) -> Any:
-        """The data frame with a column for each factor, after its other columns."""
+        """The data frame with a column for each factor and for the training step, after its other columns."""
         for name, levels in self.factors.items():
             frame[f"{name} (factor)" if name in frame.columns else name] = frame["system"].map(levels)
+        steps = {system: point.step for system, point in self._curve_points().items()}
+        if steps:
+            frame["step (training)" if "step" in frame.columns else "step"] = frame["system"].map(steps).astype("Int64")
         return frame
+
+    def _curve_points(self) -> Dict[str, _CurvePoint]:
+        """The variants that are checkpoints of a training, such as ``checkpoint-500``."""
+        points = {}
+        for levels in self.factors.values():
+            for system, level in levels.items():
+                match = re.fullmatch(r"checkpoint-([0-9]+)", str(level))
+                if match:
+                    points[system] = _CurvePoint(_without_level(system, level), int(match[1]))
+        return points
 
     def video_scores(self) -> List[VideoScore]:
         """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
@@ -311,41 +334,66 @@ class Result:
         return self._with_factors(data_frame(self.events(), Event))
 
     def log_to_wandb(self, run: Any = None, step: Optional[int] = None) -> None:
-        """Logs every value to a run of Weights & Biases; to the current one unless told otherwise."""
+        """Logs every value to a run of Weights & Biases; to the current one unless told otherwise.
+
+        Without ``step``, the checkpoints of a training are logged as a curve over ``i2vbench_step``.
+        """
+        run = run or importlib.import_module("wandb")
         # It sorts and filters by such names alone.
-        (run or importlib.import_module("wandb")).log(self._named("[^A-Za-z0-9]+"), step=step)
+        for own_step, values in self._named_by_step(step, "[^A-Za-z0-9]+").items():
+            if own_step is None:
+                run.log(values, step=step)
+                continue
+            # Its own step cannot go back, and the run may be that of the training.
+            for name in values:
+                run.define_metric(name, step_metric=_WANDB_STEP)
+            run.log({**values, _WANDB_STEP: own_step})
 
     def log_to_mlflow(self, step: Optional[int] = None) -> None:
-        """Logs every value to the current run of MLflow, with ``fvd.i3d-tats`` for ``fvd@i3d-tats``."""
+        """Logs every value to the current run of MLflow, with ``fvd.i3d-tats`` for ``fvd@i3d-tats``.
+
+        Without ``step``, the checkpoints of a training are logged at their steps.
+        """
         # Names may become paths there, in which `..` and nothing between two slashes are refused.
         refused = r"[^\w. @/-]|(?<=/)\.*(?=/)"
-        values = {name.replace("@", "."): value for name, value in self._named(refused).items()}
-        importlib.import_module("mlflow").log_metrics(values, step=step)
+        for own_step, named in self._named_by_step(step, refused).items():
+            values = {name.replace("@", "."): value for name, value in named.items()}
+            importlib.import_module("mlflow").log_metrics(values, step=step if own_step is None else own_step)
 
     def log_to_tensorboard(self, writer: Any, step: Optional[int] = None) -> None:
-        """Logs every value to a ``SummaryWriter``."""
-        for name, value in self._named().items():
-            writer.add_scalar(name, value, step)
+        """Logs every value to a ``SummaryWriter``. Without ``step``, the checkpoints of a training are logged at their steps."""
+        for own_step, values in self._named_by_step(step).items():
+            for name, value in values.items():
+                writer.add_scalar(name, value, step if own_step is None else own_step)
 
     def _lines(self) -> Iterator[Tuple[str, str, Value]]:
         for system, scores in self.systems.items():
             for metric, value in scores.items():
                 yield system, metric, value
 
-    def _named(self, refused: str = "$^") -> Dict[str, float]:
-        """``i2vbench/fvd@i3d-tats``, with the variant's name in between where there are several.
+    def _named_by_step(self, given_step: Optional[int], refused: str = "$^") -> Dict[Optional[int], Dict[str, float]]:
+        """The values by training step, in order, and last under None those that have none. With a given step, none has.
 
+        A name is ``i2vbench/fvd@i3d-tats``, with that of the curve or variant in between where there are several.
         What ``refused`` matches becomes an underscore. Names that are equal then get another one.
         """
-        values: Dict[str, Optional[float]] = {}
+        points = self._curve_points() if given_step is None else {}
+        names: Dict[Tuple[str, bool, str], str] = {}
+        values: Dict[Optional[int], Dict[str, float]] = {} if points else {None: {}}
         for system, metric, value in self._lines():
-            # MLflow takes 250 characters in all.
-            name = "/".join(["i2vbench", *([system[:200]] if len(self.systems) > 1 else []), metric])
-            name = re.sub(refused, "_", name)
-            while name in values:
-                name += "_"
-            values[name] = value.value
-        return {name: value for name, value in values.items() if value is not None}
+            point = points.get(system)
+            subject = point.curve if point else system
+            key = (subject, point is None, metric)
+            if key not in names:
+                # MLflow takes 250 characters in all.
+                name = "/".join(["i2vbench", *([subject[:200]] if point or len(self.systems) > 1 else []), metric])
+                name = re.sub(refused, "_", name)
+                while name in names.values():
+                    name += "_"
+                names[key] = name
+            if value.value is not None:
+                values.setdefault(point.step if point else None, {})[names[key]] = value.value
+        return {step: values[step] for step in sorted(values, key=lambda step: (step is None, step))}
 
     def _table(self) -> Tuple[List[str], List[List[str]], List[str]]:
         rows = []
@@ -411,6 +459,12 @@ def _fixed_values(name: str, variants: Sequence[Mapping[str, Any]], levels: Mapp
         for setting in variant.get("settings") or []
         if setting["name"] == name
     }
+
+
+def _without_level(system: str, level: str) -> str:
+    """``ft (steps 4)`` for ``ft (weights checkpoint-500, steps 4)`` and the level ``checkpoint-500``."""
+    rest = re.sub(rf"((?<=[( ])[\w-]+ (?={level}[,)]))?{level}(?![0-9])(, )?", "", system)
+    return rest.replace(", )", ")").replace(" ()", "").strip() or "training"
 
 
 def _level_values(levels: Sequence[str]) -> Sequence[Any]:

@@ -18,7 +18,9 @@ extension Schema {
         SELECT found.run, runs.suite, variant.label AS variant, setting, CAST(value AS TEXT) AS value,
             CASE WHEN json_valid(value) THEN CASE WHEN json_type(value) IN ('integer', 'real') THEN CAST(value AS REAL) END END
                 AS number,
-            origin, level IS NOT NULL AS is_factor, level
+            origin, level IS NOT NULL AS is_factor, level,
+            CASE WHEN level GLOB 'checkpoint-[0-9]*' AND level NOT GLOB 'checkpoint-*[^0-9]*'
+                THEN CAST(substr(level, length('checkpoint-') + 1) AS INTEGER) END AS step
         FROM found
         JOIN runs ON runs.run = found.run
         JOIN variant ON variant.run = found.run AND variant.position = found.position;
