@@ -29,6 +29,8 @@ struct SchemaTests {
             .filter {
                 !["referenceCuts", "hasOtherReferences", "omissions", "defects", "networks"].contains($0)
             }
+            // The file has these among the notes.
+            .filter { $0 != "scriptWarnings" }
             .map { $0 == "testSet" ? "suite" : $0.lowercased() }
         #expect(listed.sorted() == fields.sorted())
     }
