@@ -106,6 +106,33 @@ import Testing
         ) { try DDIMSchedule(config) }
     }
 
+    private func config(_ keys: String) throws -> DDIMSchedulerConfig {
+        try JSONDecoder().decode(DDIMSchedulerConfig.self, from: Data("{\(keys)}".utf8))
+    }
+
+    @Test(arguments: [
+        (#""clip_sample": true"#, Float(1)), (#""clip_sample": true, "clip_sample_range": 2"#, 2),
+    ])
+    func clippingLimitsTheCleanSampleButNotTheNoise(keys: String, range: Float) throws {
+        let clipping = try DDIMSchedule(config(keys))
+        let move = DDIMStep(clipping, timestep: 501, steps: 50, eta: 0)
+        let noise = Tensor([3], [0.5, -1, 2])
+        let sample = clipping.diffuse(Tensor([3], [-5, 0.25, 5]), noise: noise, timestep: 501)
+        let next = clipping.step(sample, prediction: noise, timestep: 501, steps: 50)
+        for (index, clean) in [-range, 0.25, range].enumerated() {
+            let expected =
+                move.nextAlpha.squareRoot() * clean + (1 - move.nextAlpha).squareRoot() * noise.values[index]
+            #expect(abs(next.values[index] - expected) < 1e-5)
+        }
+    }
+
+    /// diffusers writes this key into every file.
+    @Test func aClipRangeWithoutEffectChangesNoKey() throws {
+        #expect(try config(#""clip_sample": false, "clip_sample_range": 3"#) == DDIMSchedulerConfig())
+        #expect(
+            try config(#""clip_sample": true, "clip_sample_range": 1.0"#) == config(#""clip_sample": true"#))
+    }
+
     @Test func readsThePublishedKeys() throws {
         let json = #"{"beta_schedule": "scaled_linear", "set_alpha_to_one": false, "clip_sample": false}"#
         let config = try JSONDecoder().decode(DDIMSchedulerConfig.self, from: Data(json.utf8))

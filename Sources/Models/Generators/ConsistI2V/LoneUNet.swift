@@ -144,8 +144,9 @@ extension ConsistI2VModel {
             path: checkpoint.configurationFile,
             expected: "a starting model whose VAE and text encoder are known",
             found: "“\(start)”",
-            advice: "Name its folder with --generator-weights MODEL. If it has the official parts, write "
-                + "--generator-weights official.")
+            advice:
+                "Name its folder with --generator-weights MODEL, or as in \(checkpoint.path),MODEL. If it has the "
+                + "official parts, MODEL is official.")
     }
 
     /// Says why the built-in generator cannot run a checkpoint; nil if its configuration shows no obstacle.

@@ -6,6 +6,7 @@ import Tensor
 /// `x̂₀ = (x - √(1-ᾱ)·e) / √ᾱ`, `σ = η √((1-ᾱ')/(1-ᾱ) · (1-ᾱ/ᾱ'))`,
 /// `x' = √ᾱ'·x̂₀ + √(1-ᾱ'-σ²)·e + σ·noise`; ᾱ' belongs to the next lower timestep.
 /// For a model that predicts the velocity v, `x̂₀ = √ᾱ·x - √(1-ᾱ)·v` and `e = √ᾱ·v + √(1-ᾱ)·x`.
+/// With `clip_sample`, a step limits x̂₀ to `clip_sample_range`, and leaves e as it is.
 /// Arithmetic is Float32 in the reference's order; ᾱ is accumulated in Double, as PyTorch's `cumprod` does.
 /// Source: arXiv 2010.02502 equations 12 and 16; arXiv 2305.08891 for zero terminal SNR; DDIMScheduler (diffusers 0.21).
 package struct DDIMSchedule: Sendable {
@@ -16,6 +17,8 @@ package struct DDIMSchedule: Sendable {
     private let stepsOffset: Int
     private let spacing: String
     private let prediction: Prediction
+    /// The largest magnitude of x̂₀; nil without clipping.
+    private let clipRange: Float?
 
     /// What a model returns, by the values of `prediction_type`.
     enum Prediction: String, CaseIterable {
@@ -32,6 +35,7 @@ package struct DDIMSchedule: Sendable {
             config.rescaleBetasZeroSNR ? Self.withZeroTerminalSNR(betas) : betas)
         spacing = config.timestepSpacing
         prediction = config.prediction
+        clipRange = config.clipSample ? Float(config.clipRange ?? 1) : nil
         finalAlpha = config.setAlphaToOne ? 1 : alphasCumprod[0]
         stepsOffset = config.stepsOffset
     }
@@ -81,10 +85,16 @@ package struct DDIMSchedule: Sendable {
         let move = DDIMStep(self, timestep: timestep, steps: steps, eta: Float(eta))
         let result = sample.combined(prediction) { x, output in
             let parts = split(x, output, signal: move.signal, deviation: move.deviation)
-            return move.nextSignal * parts.clean + move.direction * parts.noise
+            return move.nextSignal * clipped(parts.clean) + move.direction * parts.noise
         }
         guard let noise, eta > 0 else { return result }
         return result.combined(noise) { $0 + move.sigma * $1 }
+    }
+
+    /// What is not finite stays so, and fails the video.
+    private func clipped(_ clean: Float) -> Float {
+        guard let clipRange, clean.isFinite else { return clean }
+        return min(max(clean, -clipRange), clipRange)
     }
 
     /// The inverse of `step` without noise: from the next lower timestep to `timestep`.
@@ -269,6 +279,8 @@ package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     @ConfigKey("set_alpha_to_one") package var setAlphaToOne = true
     @ConfigKey("steps_offset") package var stepsOffset = 1
     @ConfigKey("clip_sample") package var clipSample = false
+    /// It is nil unless it has an effect and differs from 1, because the configuration is a part of a video's key.
+    @ConfigKey("clip_sample_range", reading: unusualClipRange) package var clipRange: Double? = nil
     @ConfigKey("thresholding") package var thresholding = false
     @ConfigKey("timestep_spacing") package var timestepSpacing = "leading"
     @ConfigKey("prediction_type") package var predictionType = "epsilon"
@@ -280,6 +292,7 @@ package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
 
     private enum CodingKeys: String, CodingKey {
         case trainingSteps, betaStart, betaEnd, betaSchedule, setAlphaToOne, stepsOffset, clipSample,
+            clipRange,
             thresholding, timestepSpacing, predictionType, rescaleBetasZeroSNR, samplerClass, skipsRungeKutta
     }
 
@@ -306,6 +319,12 @@ package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
         return name == ddim ? nil : name
     }
 
+    private static func unusualClipRange(_ file: ConfigReader, _ key: ConfigName) throws -> Double?? {
+        let range = try file.decodeIfPresent(Double.self, forKey: key)
+        let isSwitchedOff = try file.decodeIfPresent(Bool.self, forKey: "clip_sample") == false
+        return isSwitchedOff || range == 1 ? nil : range
+    }
+
     func validate() throws {
         func failure(_ key: String, _ expected: String, _ found: Any) -> GeneratorError {
             .schedulerConfig(key: key, expected: expected, found: "\(found)")
@@ -317,7 +336,8 @@ package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
         for beta in [$betaStart, $betaEnd] { try require(beta, "between 0 and 1") { $0 > 0 && $0 < 1 } }
         try require($betaSchedule, "linear or scaled_linear") { ["linear", "scaled_linear"].contains($0) }
         try require($stepsOffset, "0 or more") { $0 >= 0 }
-        for flag in [$clipSample, $thresholding] { try require(flag, "false") { !$0 } }
+        try require($thresholding, "false") { !$0 }
+        if let clipRange, !(clipRange > 0) { throw failure($clipRange.name, "more than 0", clipRange) }
         let spacings = isMultistep ? ["leading"] : ["leading", "trailing", "linspace"]
         try require($timestepSpacing, spacings.joined(separator: " or "), spacings.contains)
         let predictions = (isMultistep ? [.noise] : DDIMSchedule.Prediction.allCases).map(\.rawValue)
