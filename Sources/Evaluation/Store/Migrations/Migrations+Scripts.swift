@@ -20,11 +20,18 @@ extension Migrations {
     private static let partsOfUnknownAuthor =
         "json_array('script', 'An earlier version has recorded this failure, perhaps in a script''s words', reason)"
 
-    /// The endings of the notes that i2vbench itself has made about a script.
-    private static let endingsOfOwnNotes = [
-        ": it does not read prompts", "; set it with the option fps", " declared harmless with --keep-videos",
-        " that it made before",
-    ]
+    /// Whether i2vbench itself has worded a note about a script.
+    ///
+    /// A script's warning was stored as `NAME: TEXT`, so a note of that form counts only if its whole text is one of ours.
+    private static func isOwn(_ note: String) -> Bool {
+        guard let separator = note.firstRange(of: #/: /#.matchingSemantics(.unicodeScalar)) else {
+            return true
+        }
+        let text = note[separator.upperBound...]
+        let guessedRate =
+            #/the frame rate of [0-9.]{1,20} fps is a guess, and motion metrics depend on it; set it with the option fps/#
+        return text == "it does not read prompts" || text.wholeMatch(of: guessedRate) != nil
+    }
 
     /// Moves all other notes about a script to its `scriptWarnings`.
     static func separateScriptWarnings(in database: Database) throws {
@@ -39,7 +46,7 @@ extension Migrations {
             let run: Int64 = program["run"]
             let place: String = program["place"]
             let notes = try CanonicalJSON.value([String].self, program["notes"])
-            let ownNotes = notes.filter { note in endingsOfOwnNotes.contains { note.hasSuffix($0) } }
+            let ownNotes = notes.filter(isOwn)
             let warnings = notes.filter { !ownNotes.contains($0) }
             guard !warnings.isEmpty else { continue }
             try database.run(
