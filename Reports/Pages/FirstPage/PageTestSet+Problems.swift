@@ -126,8 +126,11 @@ extension PageTestSet {
         }
         guard !short.isEmpty, pendingVideos == 0 else { return nil }
         let listed = Phrase.list(short.map { labels[$0.variantID] }, atMost: 2, of: context.noun)
+        // A deleted checkpoint is set apart for a single video.
+        let incomplete = content.variants.filter { $0.isIncomplete == true }.map(\.id)
+        let lack = short.contains { incomplete.contains($0.variantID) } ? "videos" : "many samples"
         return Finding(
-            kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") many samples",
+            kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") \(lack)",
             text: "and cannot be ranked with the others.")
     }
 }

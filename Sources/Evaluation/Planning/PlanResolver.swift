@@ -28,6 +28,9 @@ public struct PlanResolver: Sendable {
     package var outline: DatasetOutline?
     /// Whether random weights take the place of the generators' official ones, which are still to be downloaded.
     package var hasStandInGenerators = false
+    /// The plan of a shard whose checkpoints take the place of those that a training has now.
+    package var shardPlan: RunPlan?
+
     /// Makes a resolver.
     ///
     /// - Parameter programs: the cache of the user's scripts and their descriptions.
@@ -50,11 +53,10 @@ public struct PlanResolver: Sendable {
         try Limits.check(configuration)
         var sources = try sources(configuration)
         try convert(&sources, toProtocol: configuration.comparison)
-        let generated = try DeletedCheckpoints(
-            beside: sources.generators?.variants ?? [], configuration, host
-        ) {
-            try self.samples(of: sources, for: [])
-        }
+        let planned = sources.generators?.variants ?? []
+        let generated =
+            try shardPlan.map { PlannedCurves(planned, like: $0, configuration) }
+            ?? PlannedCurves(planned, configuration, host) { try self.samples(of: sources, for: []) }
         let variants = try PlannedVariants(sources, generated: generated, configuration)
         try Limits.checkVideos(
             samples: sources.samples.count, variants.variants.map(\.variant), seeds: configuration.seeds.count

@@ -36,6 +36,11 @@ package struct PlannedVariant: Sendable {
     /// Its finished videos that do not start from their input images.
     var wrongStarts: WrongStarts?
 
+    /// The videos that a deleted checkpoint lacks.
+    var omittedVideos: [(sample: String, seed: Int)] = [] {
+        didSet { variant.isIncomplete = omittedVideos.isEmpty ? nil : true }
+    }
+
     package var isFullSize: Bool { abilities?.isFullSize == true }
 
     package init(_ variant: Variant, _ producer: Producer, cost: GenerationCost? = nil) {

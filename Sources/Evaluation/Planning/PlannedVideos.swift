@@ -45,10 +45,13 @@ package struct PlannedVideos {
 
     private static func videos(of resolved: ResolvedPlan) throws -> [Video] {
         let plan = resolved.plan
+        let omitted = plan.omittedVideos
         return try plan.variants.enumerated().filter { $1.kind != .imported }.flatMap { index, variant in
             let generator = try variant.generatorHash(arithmetic: plan.arithmetic)
             return resolved.samples.flatMap { sample in
-                (variant.seeds.isEmpty ? [0] : variant.seeds).map { seed in
+                (variant.seeds.isEmpty ? [0] : variant.seeds).compactMap { seed -> Video? in
+                    let address = VideoAddress(variantIndex: index, sample: sample.id, seed: seed.stored)
+                    guard !omitted.contains(address) else { return nil }
                     // The test set's own clips are written for each sample; only generated videos are found by their keys.
                     let key = GenerationKey(
                         generator: variant.kind == .generated ? generator : generator + sample.hash,

@@ -9,9 +9,11 @@ package protocol PlanningHost: Sendable {
     func storedSamples() throws -> [(id: String, imageHash: String?, prompt: String?)]
     /// The stored videos of a generator, with their full paths.
     func storedVideos(generatedBy generator: String) throws -> [GenerationKey: [VideoFile]]
-    /// The stored variants that ran a checkpoint of the user's, the latest first. Each has the checkpoint's recorded path, and
-    /// those that it may have after a move of the project.
+    /// The variants that ran a checkpoint of the user's, the latest first, in all databases whose videos the command may take. Each
+    /// has the checkpoint's recorded path, and those that it may have after a move of the project.
     func storedCheckpoints() throws -> [(variant: Variant, paths: [String])]
+    /// The videos of a generator whose files are intact in one of those databases.
+    func availableVideos(generatedBy generator: String) throws -> Set<GenerationKey>
     /// The versions of a test set that stored runs have, oldest first.
     func storedVersions(ofTestSet id: String) throws -> [String]
     /// The ids that an experiment has selected with its limit; nil unless it is being reproduced.

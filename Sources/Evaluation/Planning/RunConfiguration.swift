@@ -100,6 +100,8 @@ public struct RunConfiguration: Sendable {
     package var planText: String?
     /// The values in that file that may be paths.
     package var planValues: [String]?
+    /// The checkpoints that the shards of a sweep work on, as `Variant.checkpointKey`; nil for all that exist.
+    package var fixedCheckpoints: Set<String>?
     package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }
@@ -149,8 +151,10 @@ public struct ChosenGenerator: Sendable, Hashable {
     package var settings: [GivenSetting] = []
     /// A sentence for each checkpoint that a folder or wildcard has found, but that cannot be run.
     package var skippedCheckpoints: [String] = []
-    /// The folders and wildcards that have found its checkpoints, as full paths.
+    /// The folders and wildcards that have found its checkpoints, and the paths of named ones that are gone, all in full.
     package var checkpointSearches: [String] = []
+    /// The folders of its training, of which the earlier ones may have lost all their checkpoints.
+    package var trainingFolders: [String] = []
     /// The position in the plan file, or nil for a generator that is given on the command line.
     public var place: Place?
 

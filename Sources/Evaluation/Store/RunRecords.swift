@@ -20,6 +20,8 @@ package struct RunRequest: Sendable, Hashable {
     /// Processor, cores, memory and operating system as JSON.
     package var machine: String
     package var role = ExperimentRole.alone
+    /// The combinations of variant, sample and seed for which the run has no video.
+    package var omittedVideos: Set<VideoAddress> = []
 
     var availableColumns: [String] { metrics.filter { $0.unavailable == nil }.map(\.column) }
 

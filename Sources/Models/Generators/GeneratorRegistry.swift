@@ -55,9 +55,10 @@ package enum GeneratorRegistry {
     /// ConsistI2V also needs an autoencoder and a text encoder. The weights of other generators are returned unchanged.
     package static func completing(
         _ weights: WeightChoice, of id: String, with others: OtherWeights, locator: WeightLocator
-    ) throws -> WeightChoice {
+    ) throws -> CompletedWeights {
         id == ConsistI2VGenerator.id
-            ? try ConsistI2VModel.completing(weights, with: others, locator: locator) : weights
+            ? try ConsistI2VModel.completing(weights, with: others, locator: locator)
+            : CompletedWeights(weights)
     }
 
     /// Checks that each file or folder in `setup.weights` has weights for at least one network of the generator.
@@ -187,6 +188,8 @@ extension BundledGenerator {
 /// The input for building a generator: weights, size and options.
 public struct GeneratorSetup: Sendable {
     package var weights: WeightChoice
+    /// For a U-Net that has no noise schedule of its own.
+    package var schedule: BorrowedSchedule?
     /// Finds published weights.
     package var locator: WeightLocator
     /// Size of a model with synthetic weights; nil for the full size. Ignored for other weights.

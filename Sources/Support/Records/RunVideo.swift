@@ -42,6 +42,25 @@ package struct RunVideo: Sendable, Hashable {
     }
 }
 
+/// Identifies a video of a run by variant, sample and seed, independently of its id in the database.
+package struct VideoAddress: Sendable, Hashable, Codable {
+    package var variantIndex: Int
+    package var sample: String
+    package var seed: Int
+
+    private enum CodingKeys: String, CodingKey { case variantIndex = "variant", sample, seed }
+
+    package init(variantIndex: Int, sample: String, seed: Int) {
+        self.variantIndex = variantIndex
+        self.sample = sample
+        self.seed = seed
+    }
+
+    package init(_ video: RunVideo) {
+        self.init(variantIndex: video.variantIndex, sample: video.sample, seed: video.seed)
+    }
+}
+
 /// The inputs of one video in one run, and the files that they were read from.
 package struct RecordedInputs: Sendable, Hashable {
     package var values: VideoInputs

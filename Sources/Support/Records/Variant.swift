@@ -55,12 +55,15 @@ public struct Variant: Sendable, Codable, Hashable {
     package var isDefault: Bool?
     /// Whether it is the included model that only moves the camera.
     package var isSmallModel: Bool?
+    /// Whether it is a deleted checkpoint without some of the plan's videos, which nothing can generate any more.
+    package var isIncomplete: Bool?
     /// The arithmetic of its videos, if it is a small model in a plan with full-size ones. It is nil for the plan's arithmetic.
     package var arithmetic: String?
 
     private enum CodingKeys: String, CodingKey {
         case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline, isGuessedBaseline, isDefault, isSmallModel, arithmetic
+            settings, model, isControl, isBaseline, isGuessedBaseline, isDefault, isSmallModel, isIncomplete,
+            arithmetic
     }
 
     /// Videos in their original size, length and frame rate.

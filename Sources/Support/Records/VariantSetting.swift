@@ -36,8 +36,14 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         package var sha256: String
         /// Where its VAE and its text encoder come from; empty if it has its own.
         package var otherParts: [String]
+        /// The step of a final model, if its training's configuration states it. Other checkpoints have theirs in their names.
+        package var finalStep: Int?
+        /// The SHA-256 of the command's own file for each part that differs from that file only in its precision.
+        package var equivalentParts: [String: String]?
 
-        private enum CodingKeys: String, CodingKey { case training, name, sha256, otherParts }
+        private enum CodingKeys: String, CodingKey {
+            case training, name, sha256, otherParts, finalStep, equivalentParts
+        }
 
         package init(training: String, name: String, sha256: String, otherParts: [String]) {
             self.training = training
@@ -58,8 +64,12 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     package var kind: Kind?
     /// The checkpoint, if the value is one of the user's.
     package var checkpoint: Checkpoint?
+    /// For a lone U-Net, the parts of which neither its training nor the user says anything, by their folders in a diffusers model.
+    package var guessedParts: [String]?
 
-    private enum CodingKeys: String, CodingKey { case name, value, origin, level, kind, checkpoint }
+    private enum CodingKeys: String, CodingKey {
+        case name, value, origin, level, kind, checkpoint, guessedParts
+    }
 
     package init(_ name: String, _ value: String, origin: Origin? = nil, level: String? = nil) {
         self.name = name

@@ -110,9 +110,8 @@ extension SlurmCommand {
             var sweep = try options.evaluation()
             sweep.isOffline = offline
             sweep.context.keepsVideos = edits.keepVideos
-            sweep.context.isDivided = true
             let previews = try check(sweep)
-            let scripts = try SlurmScripts(self, sweep)
+            let scripts = try SlurmScripts(self, sweep, previews: previews)
             let device = sweep.plan.run.compute.device
             if device != .cpu, gres == nil, !sbatch.contains(where: { $0.contains("gpu") }) {
                 messages.note(.routine("the tasks use \(device.name) but reserve no GPU; add --gres gpu:1"))

@@ -28,14 +28,14 @@ struct SlurmScripts {
     /// Whether the container gets the node's GPUs.
     let usesGPU: Bool
 
-    init(_ submit: SlurmCommand.Submit, _ evaluation: SweepEvaluation) throws {
+    init(_ submit: SlurmCommand.Submit, _ evaluation: SweepEvaluation, previews: [DryRunSummary]) throws {
         let sweep = evaluation.plan
         let source = submit.options.source
         self.submit = submit
         name = sweep.name
         program = try ProgramFile.path()
         plan = source.kind != .file ? source.name : URL(fileURLWithPath: source.name).standardizedFileURL.path
-        planText = try source.originalText()
+        planText = try PlanCopy(plan: source.originalText(), previews: previews).text
         folder = evaluation.folder
         datasets = sweep.testSets.filter(\.isSelected).compactMap(\.data)
         image = submit.container.map { URL(fileURLWithPath: $0).standardizedFileURL.path }

@@ -65,7 +65,8 @@ struct MergeCommand: ShortHelpCommand {
         discussion: """
             All shards must be present and have the same plan, weights, protocols and version of i2vbench. \
             The results are identical to those of an unsplit sweep. If options of `i2vbench sweep` changed the plan, \
-            such as --limit or --steps, repeat them here.
+            such as --limit or --steps, repeat them here. Checkpoints that a training has saved since a shard began are \
+            called unfinished, and are not in the report.
 
             Exit codes: 0 success, 2 some samples or metrics are missing, 64 usage, 65 shards that do not \
             match.

@@ -7,12 +7,13 @@ import Testing
 /// Trainings in the layout of the authors' script, made from the demo model.
 @Suite("A training is a model", .slow, .withReports)
 struct TrainingTests {
-    private let clips: ClipsProject
-    private let demo: String
-    private static let file = "diffusion_pytorch_model.safetensors"
-    private let quick = "--steps 1 --frames 2 --metrics flicker --offline"
+    let clips: ClipsProject
+    let demo: String
+    static let file = "diffusion_pytorch_model.safetensors"
+    let quick = "--steps 1 --frames 2 --metrics flicker --offline"
 
-    private var project: Project { clips.project }
+    var small: String { "--weights demo --width 32 --height 32 \(quick)" }
+    var project: Project { clips.project }
 
     init() throws {
         clips = try ClipsProject(samples: 1)
@@ -20,7 +21,7 @@ struct TrainingTests {
     }
 
     /// Writes a U-Net that differs from those of other steps.
-    private func save(step: Int, of training: String, in component: String = "unet") throws {
+    func save(step: Int, of training: String, in component: String = "unet") throws {
         let folder = "\(training)/checkpoints/checkpoint-\(step)/\(component)"
         try project.write(
             String(contentsOfFile: demo + "/unet/config.json", encoding: .utf8), to: folder + "/config.json")
@@ -34,11 +35,11 @@ struct TrainingTests {
         try SafetensorsWriter.write(entries, to: project.path("\(folder)/\(Self.file)"))
     }
 
-    private func finish(_ training: String) throws {
+    func finish(_ training: String) throws {
         try FileManager.default.copyItem(atPath: demo, toPath: project.path("\(training)/final_checkpoint"))
     }
 
-    private func levels(in folder: String = "out") throws -> [String] {
+    func levels(in folder: String = "out") throws -> [String] {
         try clips.column(
             """
             SELECT level FROM variant_settings JOIN variants USING (run, variant)
@@ -55,7 +56,9 @@ struct TrainingTests {
 
         try save(step: 1500, of: "ft")
         try finish("ft")
+        try project.write("max_train_steps: 1700", to: "ft/config.yaml")
         #expect(try clips.run(sweep).errors.contains("Generated 2 videos"))
+        #expect(try clips.column("SELECT max(step) FROM variant_settings", in: "out") == ["1700"])
         #expect(try levels() == ["checkpoint-500", "checkpoint-1000", "checkpoint-1500", "final_checkpoint"])
 
         #expect(try clips.run("report out --table checkpoints").output.contains("final_checkpoint"))
@@ -67,10 +70,23 @@ struct TrainingTests {
     }
 
     /// The scores of the last run, in the order of its variants.
-    private func curve(in folder: String = "out") throws -> [String] {
+    func curve(in folder: String = "out") throws -> [String] {
         try clips.column(
             "SELECT value FROM current_scores JOIN variants USING (run, variant) ORDER BY position",
             in: folder)
+    }
+
+    /// Saves the demo's VAE in fp32, with its last layer scaled.
+    private func replaceVAE(of model: String, scaledBy factor: Float) throws {
+        let vae = try Checkpoint.open(demo + "/vae")
+        let entries = try vae.weights.map { weight in
+            let tensor = try vae.tensor(weight.name)
+            return SafetensorsEntry(
+                weight.name, weight.name == "decoder.conv_out.weight" ? tensor.mapped { $0 * factor } : tensor
+            )
+        }
+        try FileManager.default.removeItem(atPath: project.path("\(model)/vae/\(Self.file)"))
+        try SafetensorsWriter.write(entries, to: project.path("\(model)/vae/\(Self.file)"))
     }
 
     @Test func allPointsOfACurveHaveTheSameParts() throws {
@@ -78,14 +94,7 @@ struct TrainingTests {
         let checkpoint = project.path("ft/checkpoints/checkpoint-500")
         try FileManager.default.createDirectory(atPath: checkpoint, withIntermediateDirectories: true)
         try FileManager.default.copyItem(atPath: demo + "/unet", toPath: checkpoint + "/unet")
-        let vae = try Checkpoint.open(demo + "/vae")
-        let entries = try vae.weights.map { weight in
-            let tensor = try vae.tensor(weight.name)
-            return SafetensorsEntry(
-                weight.name, weight.name == "decoder.conv_out.weight" ? tensor.mapped { $0 / 2 } : tensor)
-        }
-        try FileManager.default.removeItem(atPath: project.path("ft/final_checkpoint/vae/\(Self.file)"))
-        try SafetensorsWriter.write(entries, to: project.path("ft/final_checkpoint/vae/\(Self.file)"))
+        try replaceVAE(of: "ft/final_checkpoint", scaledBy: 0.5)
 
         let curves = try ["--weights demo", "--generator-weights demo"].map { weights in
             try clips.run("sweep clips --model ft \(weights) \(quick) --no-report --out out")
@@ -93,6 +102,63 @@ struct TrainingTests {
         }
         #expect(curves.map { Set($0).count } == [1, 1])
         #expect(curves[0] != curves[1])
+    }
+
+    @Test func theFinalModelGivesAResumedTrainingItsSchedule() throws {
+        for (step, folder) in [(100, "a"), (200, "b")] { try save(step: step, of: "outputs/\(folder)") }
+        try project.write("resume_from_checkpoint: a/checkpoints/checkpoint-100", to: "outputs/b/config.yaml")
+        try finish("outputs/b")
+        let scheduler = "outputs/b/final_checkpoint/scheduler/scheduler_config.json"
+        try FileManager.default.removeItem(atPath: project.path(scheduler))
+        try project.write(#"{"prediction_type": "sample"}"#, to: scheduler)
+        func schedules() throws -> [String] {
+            try clips.run("sweep clips --model outputs \(small) --no-report --out out")
+            return try clips.column(
+                """
+                SELECT DISTINCT json_extract(json_extract(identity, '$.generator.settings.model'), '$.scheduler')
+                FROM variant JOIN generator ON generator.id = variant.generator WHERE run = (SELECT max(id) FROM run)
+                """, in: "out")
+        }
+        #expect(try schedules().map { $0.contains(#""sample""#) } == [true])
+
+        // The arguments of the training go before the final model's file.
+        let stated = "\nnoise_scheduler_kwargs:\n  prediction_type: v_prediction\n"
+        try project.write(stated, to: "outputs/a/config.yaml")
+        try project.write(project.text("outputs/b/config.yaml") + stated, to: "outputs/b/config.yaml")
+        #expect(try schedules().map { $0.contains("v_prediction") } == [true])
+    }
+
+    /// The kinds of differences that have cost a verdict in the last report.
+    private func causesOfWithholding() throws -> Set<String> {
+        let causes = try project.text("out/report.json").matches(of: #/"causes" ?: ?\[\s*"(?<kind>\w+)"/#)
+        return Set(causes.map { String($0.kind) })
+    }
+
+    @Test func aCopiedUNetGetsNoVerdictUntilItsScheduleIsNamed() throws {
+        try addSamples(1..<8)
+        try save(step: 200, of: "own")
+        try project.write("noise_scheduler_kwargs:\n  prediction_type: sample\n", to: "own/config.yaml")
+        let original = "own/checkpoints/checkpoint-200"
+        try FileManager.default.copyItem(atPath: project.path(original), toPath: project.path("kept"))
+        let sweep = "sweep clips --model own,kept \(small) --out out"
+        #expect(try clips.run(sweep).output.contains("--generator-weights"))
+        #expect(try causesOfWithholding() == ["parts"])
+        #expect(try Set(curve()).count == 16)
+
+        try clips.run("\(sweep) --generator-weights \(original)")
+        #expect(try causesOfWithholding() == [])
+        #expect(try Set(curve()).count == 8)
+    }
+
+    @Test(arguments: [Float(1), 0.5])
+    func aGuessedVAECountsOnlyIfItsValuesDiffer(factor: Float) throws {
+        try save(step: 200, of: "lone")
+        try FileManager.default.copyItem(atPath: demo, toPath: project.path("whole"))
+        try replaceVAE(of: "whole", scaledBy: factor)
+        let file = "lone/checkpoints/checkpoint-200/unet/\(Self.file)"
+        try FileManager.default.copyItem(atPath: project.path(file), toPath: project.path("best.safetensors"))
+        try clips.run("sweep clips --vary generator-weights=best.safetensors,whole \(small) --out out")
+        #expect(try causesOfWithholding() == (factor == 1 ? [] : ["parts"]))
     }
 
     @Test func aLinkedCheckpointHasTheSizeAndStrideOfItsTraining() throws {
@@ -124,25 +190,6 @@ struct TrainingTests {
         try save(step: 500, of: "outputs/c")
         try project.write(resumption, to: "outputs/c/config.yaml")
         #expect(try clips.run(sweep + " --dry-run").output.contains("model (a, b, c)"))
-    }
-
-    @Test func aDeletedCheckpointStaysOnItsCurve() throws {
-        let sweep = "sweep clips --model ft --weights demo \(quick) --no-report --out out"
-        for step in [500, 1000] { try save(step: step, of: "ft") }
-        try clips.run(sweep)
-        let before = try curve()
-        let videos: [String] = try clips.column("SELECT path FROM current_scores", in: "out")
-
-        try FileManager.default.removeItem(atPath: project.path("ft/checkpoints/checkpoint-500"))
-        try save(step: 1500, of: "ft")
-        try clips.run(sweep)
-        #expect(try levels() == ["checkpoint-500", "checkpoint-1000", "checkpoint-1500"])
-        #expect(try Array(curve().prefix(2)) == before)
-
-        #expect(try clips.run(sweep + " --seeds 1").errors.contains("checkpoint-500"))
-        #expect(try levels() == ["checkpoint-1000", "checkpoint-1500"])
-        try clips.run("prune out --delete")
-        #expect(videos.count { FileManager.default.fileExists(atPath: project.path("out/\($0)")) } == 1)
     }
 
     @Test func everyWayToNameCheckpointsSharesTheirVideos() throws {

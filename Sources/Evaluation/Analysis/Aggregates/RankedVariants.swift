@@ -6,7 +6,7 @@ import Statistics
 /// 1. Take the largest group of variants that share a protocol.
 /// 2. If they fall into several blocks that have no sample in common, rank none of them.
 /// 3. Otherwise, exclude each variant that lacks more than a tenth of the samples. It would shrink the samples on which the
-///   others are compared.
+///   others are compared. A deleted checkpoint is excluded for any video that it lacks, because that gap will never be filled.
 public struct RankedVariants: Sendable, Codable, Equatable {
     /// A variant that is not ranked.
     public struct Apart: Sendable, Codable, Equatable {
@@ -49,10 +49,13 @@ public struct RankedVariants: Sendable, Codable, Equatable {
         let withSets = Set(content.setValues.map(\.variantID))
         let withKnownSamples = withOneProtocol.filter { scored[$0] != nil || !withSets.contains($0) }
         let samples = Dictionary(uniqueKeysWithValues: withKnownSamples.map { ($0, scored[$0] ?? []) })
+        let incomplete = content.variants.filter { $0.isIncomplete == true && samples[$0.id] != nil }
         let blocks = Self.blocks(of: withKnownSamples, samples)
         let hasBlocks = blocks.count { $0.count > 1 } > 1
         self.blocks = hasBlocks ? blocks : nil
-        let short = content.stopping == nil && !hasBlocks ? Shortage.all(samples) : [:]
+        let ofComplete = samples.filter { id, _ in !incomplete.contains { $0.id == id } }
+        var short = content.stopping == nil && !hasBlocks ? Shortage.all(ofComplete) : [:]
+        for variant in incomplete { short[variant.id] = Shortage(of: variant, in: content) }
         let ranked = hasBlocks ? [] : withOneProtocol.filter { short[$0] == nil }
         self.ranked = ranked
         pooled = Self.largestGroups(content.variants).first ?? []
@@ -119,9 +122,17 @@ extension Variant {
 package struct Shortage: Hashable, Sendable {
     var samples: Int
     var expected: Int
+    private var unit = "sample"
 
     var text: String {
-        samples == 0 ? "other samples" : "\(samples) of \(CountText.text(expected, "sample"))"
+        samples == 0 ? "other samples" : "\(samples) of \(CountText.text(expected, unit))"
+    }
+
+    /// Counts the videos of a deleted checkpoint, which may lack seeds as well as samples.
+    fileprivate init(of variant: Variant, in content: ReportContent) {
+        samples = content.storedVideos[variant.id]?.count ?? 0
+        expected = content.testSet.videos(of: variant)
+        unit = "video"
     }
 
     /// Whether a variant that lacks this many samples is still ranked. It may lack a tenth of them.

@@ -10,6 +10,9 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         /// `--protocol common` has read the videos in different steps, or has scaled them differently.
         case resampling
 
+        /// A checkpoint ran with guessed `ModelParts`, and its rival with others.
+        case parts
+
         /// A defect of the videos. The two values of the difference are its extents.
         indirect case defect(any Defect)
 
@@ -17,7 +20,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         package static let recorded: [Kind] = [
             .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .length, .size,
             .rate,
-            .compression, .resampling, .bars,
+            .compression, .resampling, .parts, .bars,
         ]
 
         /// The name in `--allow` and in JSON.
@@ -37,6 +40,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
             case .rate: "rate"
             case .compression: "compression"
             case .resampling: "resampling"
+            case .parts: "parts"
             case .defect(let defect): defect.id
             }
         }
@@ -61,6 +65,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
             case .size: "frame size"
             case .rate: "frame rate"
             case .resampling: "their original rate or size, which can explain a difference within the margin"
+            case .parts: "a guessed VAE, text encoder or noise schedule"
             case .crop, .prompts, .labels, .compression: rawValue
             case .defect(let defect): defect.title
             }
@@ -69,7 +74,7 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
         /// Some values in words, such as `8 and 24 fps`; nil if they say nothing to a reader.
         func text(ofValues values: [String], last word: String = "and") -> String? {
             switch self {
-            case .images, .reference, .resampling, .defect: nil
+            case .images, .reference, .resampling, .parts, .defect: nil
             case .weights: Phrase.list(values.map { $0.count > 12 ? "\($0.prefix(12))…" : $0 }, last: word)
             case .length: Phrase.list(values, last: word) + " frames"
             case .prompts, .labels: Phrase.list(values.map { "“\($0.prefix(40))”" }, last: word)

@@ -110,7 +110,8 @@ extension ConditionDifference {
         case .rate, .defect: return side { $0.numbers.first ?? 0 }
         case .length, .size: return side { -$0.numbers.reduce(1, *) }
         case .compression: return side { PixelEncoding.loss($0.value) }
-        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .resampling:
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .resampling,
+            .parts:
             return nil
         }
     }

@@ -23,7 +23,7 @@ extension ConditionDifference {
     func effect(on metric: MetricInfo) -> Effect {
         let reading = metric.reading
         switch kind {
-        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut:
+        case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .parts:
             return .distorts
         case .defect(let defect): return defect.effect(on: metric)
         case .rate: return effectOfRate(on: reading)

@@ -54,6 +54,8 @@ package struct Doubt: Sendable, Hashable {
             case .defect: found?.remedy
             case .compression: Self.remedy(forCompression: difference, of: suspect, other: other)
             case .resampling: "accept the difference with --allow resampling"
+            case .parts:
+                "name a model or checkpoint that has those of the training with --generator-weights"
             case .cut: "compare videos of one size, length and stride"
             default:
                 "score both with the same inputs and options, or accept the difference with --allow \(kind.rawValue)"

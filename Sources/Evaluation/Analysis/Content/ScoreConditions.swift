@@ -37,6 +37,8 @@ package struct ScoreConditions: Sendable, Hashable {
     package var unevenStep: Double?
     /// The options that chose other frames or pixels than the usual ones, as the user would type them.
     package var frameOptions: [String] = []
+    /// The parts of the model that has generated the video, if they are known.
+    package var parts: ModelParts?
     /// The run that has the score.
     package var run: String?
     /// The sample's name in the score's own run, if a report of several runs has renamed it.
@@ -74,6 +76,9 @@ package struct ScoreConditions: Sendable, Hashable {
             from: other.withTrueRate(beside: self))
         if unevenStep != other.unevenStep, !found.contains(where: { $0.kind == .frames }) {
             found.append(ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText))
+        }
+        if let otherParts = other.parts, let difference = parts?.difference(from: otherParts) {
+            found.append(difference)
         }
         return found
     }

@@ -45,9 +45,8 @@ package struct EvaluationContext: Sendable {
     package var originalStore: String?
     /// The id of the repeated run in `originalStore`. A limit on the number of samples selects the samples of that run.
     package var originalRun: Int64?
-    /// Whether the plan is divided into shards. All of them must resolve it alike, so it cannot have deleted checkpoints, which
-    /// each would know from its own database.
-    package var isDivided = false
+    /// The folders of the shards that a merge joins. It takes no videos from the other `spareFolders`.
+    package var mergedFolders: [String]?
     var programs = ExternalPrograms()
     var survey = NeighbourSurvey()
 
@@ -90,7 +89,7 @@ package struct EvaluationContext: Sendable {
         var results = StoredResults(stores: stores, access: access)
         results.folder = store == nil ? folder : nil
         results.keepsVideos = keepsVideos
-        results.isDivided = isDivided
+        results.spareStores = (mergedFolders ?? spareFolders).map { $0 + "/store.sqlite" }
         results.acceptsOtherPaths = !otherStores.isEmpty || originalStore != nil
         results.neighbours = { [self] in survey.programRecords(in: neighbours) }
         if let originalStore, let originalRun { results.original = (originalStore, originalRun) }

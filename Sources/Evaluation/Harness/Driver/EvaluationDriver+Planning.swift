@@ -117,7 +117,7 @@ extension EvaluationDriver {
         let stored = try withStoreForReading { try $0?.videos(of: resolved.request(RunEnvironment())) ?? [] }
         for (index, variant) in resolved.plan.variants.enumerated() where variant.kind != .imported {
             let finished = stored.count { $0.variantIndex == index && $0.status == .finished }
-            if finished < resolved.samples.count * max(1, variant.seeds.count) {
+            if finished < resolved.plan.videoCount(ofVariant: index) {
                 try FFmpegLibrary.requireH264(for: context.folder.path)
             }
         }

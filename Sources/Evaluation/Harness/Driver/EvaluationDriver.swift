@@ -74,6 +74,12 @@ package struct EvaluationDriver: Sendable {
         requests = try plan.configurations(filter)
     }
 
+    /// See `RunConfiguration.fixedCheckpoints`.
+    package mutating func fixCheckpoints(_ checkpoints: Set<String>?) throws {
+        plan.run.fixedCheckpoints = checkpoints
+        requests = try plan.configurations(filter)
+    }
+
     /// The configurations of all test sets of the plan, including those that the command does not work on.
     var allRequests: [RunConfiguration] { plan.testSets.map { plan.configuration(of: $0, filter) } }
 
@@ -173,6 +179,9 @@ package struct EvaluationDriver: Sendable {
                 // Which edits a merge has accepted is known only now that its shards have been compared.
                 resolvedPlans = resolvedPlans.map(\.withAcceptedEdits)
                 notePrograms(of: resolvedPlans, observer)
+                for warning in resolvedPlans.flatMap({ $0.plan.noteTexts(at: .warning) }).uniqued() {
+                    observer.report(.warning(warning))
+                }
             }
 
             let results: Results

@@ -12,14 +12,10 @@ import Workers
 /// they agree with the plan's, it makes a temporary copy of the shard's database with the plan's keys; otherwise it throws. The
 /// copies last as long as this object.
 package final class ShardPrograms {
-    private let plans: [RunPlan]
     private let programs: ExternalPrograms
     private var copies: [PartialFile] = []
 
-    package init(_ plans: [RunPlan], _ context: EvaluationContext) {
-        self.plans = plans
-        programs = context.programs
-    }
+    package init(_ context: EvaluationContext) { programs = context.programs }
 
     /// A variant or metric of the plan, with the shard's record of it.
     private struct MatchedProgram {
@@ -40,7 +36,7 @@ package final class ShardPrograms {
     /// The path of the database to merge for a shard. Differences in anything but files are left to the merge.
     ///
     /// - Throws: `RunnerError.shards`, which names the files that differ.
-    package func database(at path: String, ofShard folder: String) throws -> String {
+    package func database(at path: String, ofShard folder: String, for plans: [RunPlan]) throws -> String {
         guard plans.contains(where: { $0.inputs.programs != nil }), PathKind(at: path) == .file else {
             return path
         }

@@ -24,11 +24,12 @@ extension RunPlan.Hashed {
         var cuts: String?
         var imageWindows: [ImageWindow?]?
         var sortsSets: Bool?
+        var omittedVideos: [VideoAddress]?
 
         private enum CodingKeys: String, CodingKey {
             case testSet = "suite", selection, variants, seeds, metrics, weights, encoding, arithmetic,
                 reference, inputs, frames, stopping, networkArithmetic, metricArithmetic, cuts, imageWindows,
-                sortsSets
+                sortsSets, omittedVideos
         }
     }
 
@@ -49,6 +50,7 @@ extension RunPlan.Hashed {
         input.metricArithmetic = chosenMetricArithmetic
         input.cuts = usedCuts?.id
         input.imageWindows = imageWindows
+        input.omittedVideos = omittedVideos
 
         // The errors of distribution metrics depend on the order of the videos. Such a dataset's videos are sorted by name, as a
         // folder's are, so its run must not continue a stored one that kept the dataset's own order.

@@ -29,7 +29,14 @@ extension RunPlan {
     package var testSetName: String { invocation.reportFolder ?? testSet.dataName ?? testSet.id }
 
     /// Total number of videos.
-    package var videoCount: Int { variants.reduce(0) { $0 + selection.count * max(1, $1.seeds.count) } }
+    package var videoCount: Int { variants.indices.map(videoCount).reduce(0, +) }
+
+    package func videoCount(ofVariant index: Int) -> Int {
+        let omittedCount = hashed.omittedVideos?.count { $0.variantIndex == index } ?? 0
+        return selection.count * max(1, variants[index].seeds.count) - omittedCount
+    }
+
+    package var omittedVideos: Set<VideoAddress> { Set(hashed.omittedVideos ?? []) }
 
     /// The camera movement that a sample asks for.
     package func movement(of sample: Sample) -> CameraMovement? {

@@ -22,6 +22,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var selection: [String]
         package var variants: [Variant]
         package var seeds: [UInt64]
+        /// The videos that deleted checkpoints lack. The run does not have them.
+        package var omittedVideos: [VideoAddress]?
         package var metrics: [MetricInfo]
         package var weights: String
         package var encoding: String
@@ -46,7 +48,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var files: FileCounts?
 
         private enum CodingKeys: String, CodingKey {
-            case testSet = "suite", selection, variants, seeds, metrics, weights, encoding, arithmetic,
+            case testSet = "suite", selection, variants, seeds, omittedVideos, metrics, weights, encoding,
+                arithmetic,
                 metricArithmetic, reference, cuts, imageWindows, frames, ownInputsHash, stopping,
                 reportSettings,
                 files
@@ -175,6 +178,12 @@ public struct RunPlan: Sendable, Hashable, Codable {
             promptSource: samples.lazy.compactMap(\.promptSource).first, command: configuration.request,
             directory: configuration.directory)
 
+        hashed.omittedVideos =
+            planned.enumerated().flatMap { index, source in
+                source.omittedVideos.map {
+                    VideoAddress(variantIndex: index, sample: $0.sample, seed: $0.seed)
+                }
+            }.unlessEmpty
         invocation.planText = configuration.planText
         invocation.planValues = configuration.planValues
         invocation.reportFolder = configuration.reportFolder

@@ -2,16 +2,15 @@ import Analysis
 import Checkpoints
 import Files
 import Foundation
-import Media
+import Generators
 import Tensor
 
 /// Keeps the checkpoints on their curve that a training has deleted since they were evaluated.
 ///
 /// Such a checkpoint is planned like one of its training that still exists, but with the U-Net that the results folder has
-/// recorded. It generates nothing, so it is compared only if it has all videos of the command.
+/// recorded. It generates nothing, so the plan omits the videos that it lacks.
 struct DeletedCheckpoints {
-    /// The generators' variants, with those of the deleted checkpoints in the order of their steps.
-    private(set) var variants: [PlannedVariant]
+    private(set) var curves: [Curve]
     private(set) var notes: [Note] = []
 
     /// A variant of an earlier run.
@@ -24,49 +23,59 @@ struct DeletedCheckpoints {
     private let host: any PlanningHost
 
     /// - Parameter samples: reads the command's samples. It is called only if a checkpoint has been deleted.
+    /// - Throws: `GeneratorError.modelFile` for a named checkpoint that neither exists nor has results.
     init(
-        beside planned: [PlannedVariant], _ configuration: RunConfiguration, _ host: any PlanningHost,
+        addedTo present: [Curve], _ configuration: RunConfiguration, _ host: any PlanningHost,
         samples: () throws -> [SampleRecord]
     ) throws {
-        variants = planned
+        curves = present
         self.configuration = configuration
         self.host = host
-        let trainings = configuration.generators.filter { !$0.checkpointSearches.isEmpty }
-        guard !trainings.isEmpty else { return }
+        guard present.contains(where: { !$0.training.checkpointSearches.isEmpty }) else { return }
         let stored = try host.storedCheckpoints()
         var records: [SampleRecord]?
-        for training in trainings {
-            let curve = planned.filter { $0.variant.model == training.name && $0.checkpoint != nil }
-            for deleted in Self.deleted(among: stored, from: curve, training.checkpointSearches) {
+        var allGone: [TrainingCheckpoint] = []
+        var onCurves: Set<TrainingCheckpoint> = []
+        for (index, curve) in present.enumerated() {
+            let gone = Self.gone(among: stored, beside: curve)
+            try requireNamed(by: curve.training, among: gone.map(\.checkpoint))
+            let existing = curve.points.compactMap(\.checkpoint).uniqued()
+            let all = existing + gone.map(\.checkpoint).uniqued()
+            let trainings = ResumedTrainings(all, otherFolders: curve.training.trainingFolders)
+            let series = all.filter { trainings.series(of: $0) == trainings.series(of: existing[0]) }
+            allGone += gone.map(\.checkpoint)
+            onCurves.formUnion(series)
+            for checkpoint in trainings.curve(of: series).uniqued(by: \.position)
+            where !existing.contains(checkpoint) {
                 let samples = try records ?? samples()
                 records = samples
-                try add(deleted, to: curve, samples)
+                let kept = try variants(of: gone.filter { $0.checkpoint == checkpoint }, on: curve, samples)
+                if !kept.isEmpty { curves[index].insert(kept) }
             }
+        }
+        for checkpoint in allGone.uniqued() where !onCurves.contains(checkpoint) {
+            skip(
+                "\(checkpoint.name) of \(checkpoint.series.fileName)",
+                because: "its training has no other checkpoint")
         }
     }
 
-    /// The stored variants of each checkpoint that is gone, and that the command would otherwise have put on a curve.
-    private static func deleted(
-        among stored: [(variant: Variant, paths: [String])], from curve: [PlannedVariant],
-        _ searches: [String]
-    ) -> [[StoredVariant]] {
-        let present = curve.compactMap(\.checkpoint).uniqued()
-        guard let first = present.first else { return [] }
-        let presentHashes = Set(curve.compactMap(\.variant.weightsSetting?.checkpoint?.sha256))
+    /// The stored variants of the checkpoints that no longer exist, and that the command would otherwise have found.
+    private static func gone(among stored: [(variant: Variant, paths: [String])], beside curve: Curve)
+        -> [StoredVariant]
+    {
+        // A checkpoint that was renamed is not gone. The final model may well repeat the last one.
+        let intermediate = curve.points.filter { $0.checkpoint?.name != VariantSetting.finalCheckpoint }
+        let presentHashes = Set(intermediate.map(\.variant.weightsSetting?.checkpoint?.sha256))
         let found = stored.compactMap { variant, paths -> StoredVariant? in
-            guard let path = paths.first(where: { path in searches.contains { finds($0, path) } }),
-                !presentHashes.contains(variant.weightsSetting?.checkpoint?.sha256 ?? "")
-            else { return nil }
+            let path = paths.first { path in curve.training.checkpointSearches.contains { finds($0, path) } }
+            guard let path, !presentHashes.contains(variant.weightsSetting?.checkpoint?.sha256) else {
+                return nil
+            }
             return StoredVariant(variant: variant, checkpoint: TrainingCheckpoint(formerlyAt: path))
         }
-        let gone = found.map(\.checkpoint).uniqued().filter { $0.position != nil && !$0.isComplete }
-        let trainings = ResumedTrainings(present + gone)
-        let series = (present + gone).filter { trainings.series(of: $0) == trainings.series(of: first) }
-        let presentSteps = Set(present.map(\.position))
-        let missing = trainings.curve(of: series).filter { !presentSteps.contains($0.position) }
-        return missing.uniqued(by: \.position).map { checkpoint in
-            found.filter { $0.checkpoint == checkpoint }
-        }
+        let gone = Set(found.map(\.checkpoint)).filter { $0.position != nil && !$0.isComplete }
+        return found.filter { gone.contains($0.checkpoint) }
     }
 
     /// Whether a folder or wildcard would find a checkpoint at a path.
@@ -76,84 +85,75 @@ struct DeletedCheckpoints {
         return folder == search || fnmatch(search, folder, FNM_PATHNAME) == 0
     }
 
-    private mutating func add(
-        _ stored: [StoredVariant], to curve: [PlannedVariant], _ samples: [SampleRecord]
-    )
+    /// A named checkpoint without results may be misspelt, unless it was there when the list was fixed.
+    private func requireNamed(by training: ChosenGenerator, among gone: [TrainingCheckpoint]) throws {
+        guard configuration.fixedCheckpoints == nil else { return }
+        for path in training.checkpointSearches
+        where !path.contains(where: "*?[".contains) && PathKind(at: path) == nil {
+            guard !gone.contains(where: { Self.finds(path, $0.path) }) else { continue }
+            throw GeneratorError.modelFile(
+                path: path, expected: "a checkpoint, or the results of a deleted one", found: "neither",
+                advice: "Correct the path, or remove it from the models.")
+        }
+    }
+
+    /// The variants of a deleted checkpoint; none if it cannot be compared.
+    private mutating func variants(of stored: [StoredVariant], on curve: Curve, _ samples: [SampleRecord])
         throws
+        -> [PlannedVariant]
     {
         let checkpoint = stored[0].checkpoint
-        let subject = "\(checkpoint.name) of \(curve[0].variant.model ?? "")"
-        // An ablation or another factor gives each checkpoint several variants.
-        let patterns = curve.filter { $0.checkpoint == curve[0].checkpoint }
-        var kept: [PlannedVariant] = []
-        for pattern in patterns {
-            let alike = stored.compactMap { pattern.replacingUNet(withThatOf: $0.variant, at: checkpoint) }
-            guard let complete = try alike.first(where: { try hasVideos($0, of: samples) }) else {
-                let cause =
-                    alike.isEmpty
-                    ? "ran with other settings or parts" : "lacks videos of these samples and seeds"
-                return notes.append(
-                    .routine(
-                        "\(subject) no longer exists, and is not compared because it \(cause); its videos stay"
-                    ))
+        let subject = "\(checkpoint.name) of \(curve.name)"
+        let alike = curve.patterns.map { pattern in
+            stored.map(\.variant).filter(pattern.isAlike).map {
+                pattern.replacingUNet(withThatOf: $0, at: checkpoint)
+            }.uniqued(
+                by: \.variant.generator)
+        }
+        let videosPerVariant = samples.count * configuration.seeds.count
+        // Early stopping needs every video that it may ask for.
+        let mostOmitted = configuration.untilDecided.isEmpty ? videosPerVariant - 1 : 0
+        let kept = try alike.compactMap { versions in
+            try versions.map { try omittingVideos(of: $0, samples) }.first {
+                $0.omittedVideos.count <= mostOmitted
             }
-            kept.append(complete)
+        }
+        guard !kept.isEmpty else {
+            let hasOtherSettings = alike.allSatisfy(\.isEmpty)
+            skip(
+                subject,
+                because: hasOtherSettings
+                    ? "it ran with other settings or parts" : "it lacks videos of these samples and seeds")
+            return []
         }
 
-        let ofModel = variants.indices.filter { variants[$0].variant.model == curve[0].variant.model }
-        let step = checkpoint.position ?? 0
-        let next = ofModel.first { (variants[$0].checkpoint?.position ?? 0) > step }
-        variants.insert(contentsOf: kept, at: next ?? ofModel[ofModel.count - 1] + 1)
-        notes.append(.routine("\(subject) no longer exists; it keeps the videos that it made before"))
+        let wantedCount = alike.count * videosPerVariant
+        let keptCount = kept.reduce(0) { $0 + videosPerVariant - $1.omittedVideos.count }
+        let videos = keptCount < wantedCount ? "\(keptCount) of \(wantedCount) videos" : "videos"
+        notes.append(.routine("\(subject) no longer exists; it keeps the \(videos) that it made before"))
+        return kept
     }
 
-    private func hasVideos(_ planned: PlannedVariant, of samples: [SampleRecord]) throws -> Bool {
+    private mutating func skip(_ subject: String, because cause: String) {
+        notes.append(
+            .routine("\(subject) no longer exists, and is not compared because \(cause); its videos stay"))
+    }
+
+    private func omittingVideos(of planned: PlannedVariant, _ samples: [SampleRecord]) throws
+        -> PlannedVariant
+    {
         let arithmetic = configuration.compute.generating(isFullSize: planned.isFullSize).arithmeticLabel
         let generator = try planned.variant.generatorHash(arithmetic: arithmetic)
-        let stored = try host.storedVideos(generatedBy: generator)
-        return samples.allSatisfy { sample in
-            configuration.seeds.allSatisfy { seed in
-                let key = GenerationKey(
+        let available = try host.availableVideos(generatedBy: generator)
+        let wanted = samples.flatMap { sample in
+            configuration.seeds.map { seed in
+                GenerationKey(
                     generator: generator, sample: sample, seed: seed.stored,
                     encoding: configuration.encoding.label)
-                return stored[key]?.contains { (try? FileHash.of($0.path)) == $0.sha256 } == true
             }
         }
-    }
-}
-
-extension PlannedVariant {
-    /// The checkpoint that is its level on a curve, whether or not that still exists.
-    fileprivate var checkpoint: TrainingCheckpoint? {
-        guard let weights = variant.weightsSetting, weights.checkpoint != nil, weights.level != nil else {
-            return nil
-        }
-        return TrainingCheckpoint(formerlyAt: weights.value)
-    }
-
-    /// This variant for a deleted checkpoint; nil unless the stored one differs from it only in its U-Net.
-    fileprivate func replacingUNet(withThatOf stored: Variant, at checkpoint: TrainingCheckpoint)
-        -> PlannedVariant?
-    {
-        guard let own = variant.generator, let other = stored.generator,
-            own.id == other.id, own.version == other.version, own.settings == other.settings,
-            own.weights.dropFirst().map(\.sha256) == other.weights.dropFirst().map(\.sha256),
-            let ownWeights = variant.weightsSetting, let ownLevel = ownWeights.level
-        else { return nil }
-
-        var weights = ownWeights
-        weights.value = checkpoint.path
-        weights.level = checkpoint.name
-        weights.checkpoint = stored.weightsSetting?.checkpoint
-        weights.checkpoint?.training = ownWeights.checkpoint?.training ?? ""
-        var planned = self
-        planned.variant.generator = other
-        planned.variant.weights = stored.weights
-        planned.variant.settings = variant.settings?.map { $0.name == weights.name ? weights : $0 }
-        planned.variant.rename(
-            variant.id.replacing("weights \(ownLevel)", with: "weights \(checkpoint.name)"))
-        planned.model = nil
-        planned.producer = .generator { throw CheckpointError.absent(path: checkpoint.path) }
-        return planned
+        var result = planned
+        result.omittedVideos = wanted.filter { !available.contains($0) }.map { ($0.sample, $0.seed) }
+        return result
     }
 }

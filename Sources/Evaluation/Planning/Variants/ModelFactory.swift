@@ -34,6 +34,7 @@ struct BuiltGenerator {
     var ignored: [String] = []
     /// The checkpoint of its U-Net if that is the user's, and otherwise nil.
     var checkpoint: VariantSetting.Checkpoint?
+    var guessedParts: [String]?
 }
 
 /// Builds the variants of a built-in generator. Variants with the same weights share their networks.
@@ -87,9 +88,10 @@ struct BundledFactory: ModelFactory {
     mutating func build(_ values: SettingValues) throws -> BuiltGenerator {
         let weights = values[VariantSetting.weights]?.text ?? commonWeights
         var setup = setup
-        let sources = try GeneratorRegistry.completing(
+        let completed = try GeneratorRegistry.completing(
             WeightChoice(weights), of: type.id, with: otherWeights, locator: setup.locator)
-        setup.weights = sources
+        setup.weights = completed.sources
+        setup.schedule = completed.schedule
         setup.options = try Self.options(values, of: options)
         let warnings = try GeneratorRegistry.checkWeights(
             of: type.id, setup, ofMetrics: WeightChoice(commonWeights))
@@ -111,8 +113,9 @@ struct BundledFactory: ModelFactory {
             warnings: warnings)
         if type.id == ConsistI2VGenerator.id, let unet = built.generator.identity.weights.first {
             built.checkpoint = try ConsistI2VModel.record(
-                of: sources, sha256: unet.sha256, locator: setup.locator)
+                of: completed.sources, sha256: unet.sha256, beside: otherWeights, locator: setup.locator)
         }
+        built.guessedParts = completed.guessedParts.unlessEmpty
         builtByNetworks[key] = built
         return built
     }

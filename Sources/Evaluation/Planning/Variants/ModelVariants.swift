@@ -319,7 +319,10 @@ extension ModelVariants {
         let others = variant.settings.keys.sorted().filter { !otherComponents.contains($0) }
         return (variant.choices.map(\.factor) + others + otherComponents).uniqued().map { name in
             var setting = VariantSetting(name, variant.settings[name] ?? "", origin: origin(name))
-            if name == VariantSetting.weights { setting.checkpoint = variant.built.checkpoint }
+            if name == VariantSetting.weights {
+                setting.checkpoint = variant.built.checkpoint
+                setting.guessedParts = variant.built.guessedParts
+            }
             setting.level = variant.choices.first { $0.factor == name }?.level.label
             if let component = components.first(where: { $0.name == name }) {
                 setting.origin = origin(of: component, in: variant)

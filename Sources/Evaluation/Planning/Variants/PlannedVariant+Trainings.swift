@@ -4,12 +4,13 @@ import Files
 
 extension [PlannedVariant] {
     /// The same variants, with the checkpoints of a resumed training under the name of its first folder.
-    var joiningResumedTrainings: [PlannedVariant] {
+    func joiningResumedTrainings(of generators: [ChosenGenerator]) -> [PlannedVariant] {
         let checkpoints = map { planned -> TrainingCheckpoint? in
             guard let setting = planned.variant.weightsSetting, setting.checkpoint != nil else { return nil }
             return TrainingCheckpoint(setting.value)
         }
-        let trainings = ResumedTrainings(checkpoints.compactMap(\.self))
+        let trainings = ResumedTrainings(
+            checkpoints.compactMap(\.self), otherFolders: generators.flatMap(\.trainingFolders))
         var joined = self
         for (index, checkpoint) in checkpoints.enumerated() {
             guard let checkpoint, case let series = trainings.series(of: checkpoint),

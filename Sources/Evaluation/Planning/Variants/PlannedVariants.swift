@@ -13,7 +13,7 @@ struct PlannedVariants {
     var notes: [Note]
 
     /// - Parameter generated: the variants of the sources' generators.
-    init(_ sources: RunSources, generated: DeletedCheckpoints, _ configuration: RunConfiguration) throws {
+    init(_ sources: RunSources, generated: PlannedCurves, _ configuration: RunConfiguration) throws {
         let testSet = sources.testSet
         var listed = generated.variants
         guard !(listed + sources.finished.models).isEmpty else {

@@ -61,7 +61,7 @@ package struct SettingResolver {
         let checkpoints = weights(of: choice, otherwise: common).compactMap { TrainingCheckpoint($0) }
         return OtherWeights(
             named: texts.map { WeightChoice($0) }, common: WeightChoice(common),
-            trainings: ResumedTrainings(checkpoints))
+            trainings: ResumedTrainings(checkpoints, otherFolders: choice.trainingFolders))
     }
 
     /// Every combination of the options that decide which networks generate a model's first frames.

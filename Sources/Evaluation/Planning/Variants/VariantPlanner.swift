@@ -91,7 +91,8 @@ struct VariantPlanner {
         collectVariants(of: models)
         if models.contains(where: { !$0.isControl }) { warnings = testSetSettings.warnings }
         warnings += models.flatMap(\.planned.warnings).uniqued()
-        let retrained = RetrainedAblation(variants.joiningResumedTrainings.separatingTrainings)
+        let retrained = RetrainedAblation(
+            variants.joiningResumedTrainings(of: configuration.generators).separatingTrainings)
         variants = retrained.variants
         warnings += retrained.warnings
         nameUnusedSettings(of: models)
@@ -297,16 +298,19 @@ extension VariantPlanner {
             found: name, advice: "Options of bundled models have names of their own, such as --steps.")
     }
 
-    /// Throws if two variants with different names would generate the same videos.
+    /// Throws if two variants with different names would generate the same videos. Two checkpoints may: a training repeats its
+    /// last one as the final model, and whether a copy gets the parts of its original depends on the options.
     private func requireDifferentVariants(_ models: [Model]) throws {
-        var names: [GeneratorIdentity?: String] = [:]
+        var earlier: [GeneratorIdentity?: Variant] = [:]
         for model in models {
             // Models of a command line or a program may be the same; those of a plan, and the variants of one, may not.
-            if model.choice.place == nil { names = [:] }
+            if model.choice.place == nil { earlier = [:] }
             for variant in model.planned.variants.map(\.variant) {
-                guard let same = names.updateValue(variant.id, forKey: variant.generator) else { continue }
+                guard let same = earlier.updateValue(variant, forKey: variant.generator) else { continue }
+                let checkpoints = [variant, same].compactMap(\.weightsSetting).filter { $0.checkpoint != nil }
+                if Set(checkpoints.map(\.value)).count == 2 { continue }
                 let text =
-                    "“\(variant.id)” and “\(same)” are identical: same options and weights; change or remove one"
+                    "“\(variant.id)” and “\(same.id)” are identical: same options and weights; change or remove one"
                 guard let place = model.choice.place else {
                     throw RunnerError.option(
                         "--vary", expected: "values that differ", found: variant.id, advice: text + ".")

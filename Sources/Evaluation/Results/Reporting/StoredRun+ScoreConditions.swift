@@ -51,6 +51,7 @@ extension StoredRun {
         conditions.values[.labels] = read.labelText
         // Only the first 16 characters identify the clip. The rest of its id says how it was fitted to the video.
         conditions.values[.reference] = read.clip.map { String($0.prefix(16)) }
+        conditions.parts = modelParts[video.variantIndex]
         conditions.run = referenceOfScores
         conditions.ownSample = ownSample
         return conditions
@@ -201,6 +202,7 @@ extension StoredRun {
         }
         conditions.frameOptions = all.flatMap(\.frameOptions).uniqued()
         conditions.cut = all.first?.cut
+        conditions.parts = modelParts[variantIndex]
         if metric.readsReferences { conditions.values[.reference] = plan.reference?.hash }
         conditions.run = reference
         return conditions

@@ -26,6 +26,8 @@ package struct StoredRun {
     let experiment: ExperimentRecord?
     /// The ids that the plan itself gives its variants. A report of several runs may rename them.
     let plannedIDs: [String]
+    /// The `Variant.modelParts` of each variant, which every score names and which are slow to derive.
+    let modelParts: [ModelParts?]
     let machine: MachineDescription
     /// A cached copy of `reference`, which every score names and which is slow to derive from the paths.
     private(set) var referenceOfScores = ""
@@ -83,6 +85,7 @@ package struct StoredRun {
             throw RunnerError.damagedPlan(run: run, found: error.readableDescription)
         }
         plannedIDs = plan.variants.map(\.id)
+        modelParts = plan.variants.map(\.modelParts)
         samples = try store.samples(run: run)
         samplesByID = Dictionary(samples.map { ($0.id, $0) }) { first, _ in first }
         runVideos = try store.videos(run: run)

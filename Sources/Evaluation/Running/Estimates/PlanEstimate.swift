@@ -219,7 +219,8 @@ extension PlanEstimate {
             return try video.flatMap { try stored?.find(metric, of: $0) } != nil
         }
         let videos = Dictionary(grouping: known, by: \.sample)
-        let videosPerSample = resolved.plan.videoCount / max(1, resolved.samples.count)
+        let videosPerSample = resolved.plan.variants.reduce(0) { $0 + max(1, $1.seeds.count) }
+        let omitted = Dictionary(grouping: resolved.plan.omittedVideos, by: \.sample)
         var unscoredCounts: [String: Int] = [:]
         for sample in resolved.samples {
             let ownVideos = videos[sample.id] ?? []
@@ -233,8 +234,9 @@ extension PlanEstimate {
                     unscoredCounts[metric.id, default: 0] += 1
                 }
             }
-            for metric in missing.metrics(for: sample, nil, nil) where ownVideos.count < videosPerSample {
-                unscoredCounts[metric.descriptor.id, default: 0] += videosPerSample - ownVideos.count
+            let unknownCount = videosPerSample - ownVideos.count - omitted[sample.id, default: []].count
+            for metric in missing.metrics(for: sample, nil, nil) where unknownCount > 0 {
+                unscoredCounts[metric.descriptor.id, default: 0] += unknownCount
             }
         }
         return unscoredCounts
@@ -263,7 +265,7 @@ extension PlanEstimate {
     private static func unmade(_ plan: RunPlan, _ known: [RunVideo]) -> VideosToMake {
         plan.variants.enumerated().compactMap { index, variant in
             let finished = known.count { $0.variantIndex == index && $0.status == .finished }
-            let count = plan.selection.count * max(1, variant.seeds.count) - finished
+            let count = plan.videoCount(ofVariant: index) - finished
             return variant.kind != .imported && count > 0 ? (index, count) : nil
         }
     }

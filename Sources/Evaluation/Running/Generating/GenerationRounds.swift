@@ -89,16 +89,3 @@ package struct GenerationRounds {
         if isGrowing { size = min(2 * size, Limits.videos) }
     }
 }
-
-/// Identifies a video of a run by variant, sample and seed, independently of its id in the database.
-package struct VideoAddress: Hashable {
-    var variantIndex: Int
-    var sample: String
-    var seed: Int
-
-    package init(_ video: RunVideo) {
-        variantIndex = video.variantIndex
-        sample = video.sample
-        seed = video.seed
-    }
-}

@@ -177,7 +177,8 @@ package struct NeededWeights: Sendable {
         let models = try? GeneratorRegistry.models(
             of: generator,
             weights: GeneratorRegistry.completing(
-                WeightChoice(weights), of: generator, with: others, locator: locator),
+                WeightChoice(weights), of: generator, with: others, locator: locator
+            ).sources,
             options: options)
         for model in models ?? [] where model.weights.includesOfficial { add(model) }
     }

@@ -114,6 +114,7 @@ package struct ShardDivision {
     package mutating func add(_ plan: RunPlan, samples: [SampleRecord]) -> TestSet {
         var videos: [RunVideo] = []
         var ranks: [SampleAndSeed: Int] = [:]
+        let omitted = plan.omittedVideos
         for (position, variant) in plan.variants.enumerated() {
             let seeds = (variant.seeds.isEmpty ? [0] : variant.seeds).map { Int(truncatingIfNeeded: $0) }
                 .sorted()
@@ -121,7 +122,7 @@ package struct ShardDivision {
                 for seed in seeds {
                     var video = RunVideo(expected: sample.id, variantIndex: position, seed: seed, id: -1)
                     video.status = .planned
-                    videos.append(video)
+                    if !omitted.contains(VideoAddress(video)) { videos.append(video) }
                     let sampleAndSeed = SampleAndSeed(sample: sample.id, seed: seed)
                     guard ranks[sampleAndSeed] == nil else { continue }
                     let key = GenerationKey(generator: "", sample: sample, seed: seed, encoding: "")

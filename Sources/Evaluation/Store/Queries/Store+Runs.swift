@@ -55,6 +55,7 @@ extension Store {
             for (position, variant) in request.variants.enumerated() {
                 try Self.insert(variant, at: position, of: request, run: run, in: database)
             }
+            try Self.unlink(request.omittedVideos, from: run, in: database)
             try database.run(
                 Schema.derivingSeeds(where: "video.id IN (SELECT video FROM run_video WHERE run = ?)"), [run])
             try Self.renewLinks(of: run, was: previousColumns, request.metrics, in: database)
@@ -162,6 +163,19 @@ extension Store {
             ])
     }
 
+    private static func unlink(_ videos: Set<VideoAddress>, from run: Int64, in database: Database) throws {
+        guard !videos.isEmpty else { return }
+        try database.run(
+            """
+            DELETE FROM run_video WHERE run = ? AND (
+                SELECT run_video.variant, sample.name, video.seed FROM video JOIN sample ON sample.id = video.sample
+                WHERE video.id = run_video.video
+            ) IN (
+                SELECT json_extract(value, '$.variant'), json_extract(value, '$.sample'), json_extract(value, '$.seed')
+                FROM json_each(?))
+            """, [run, try CanonicalJSON.text(videos)])
+    }
+
     private struct KnownRun {
         var id: Int64
         var isFinished: Bool
@@ -264,6 +278,16 @@ extension Store {
         return found
     }
 
+    /// The variants of all runs that have a checkpoint of the user's. The one that was last requested comes first.
+    package func variantsWithCheckpoints() throws -> [Variant] {
+        try fetch(
+            """
+            SELECT entry.value AS variant FROM run, json_each(run.plan, '$.variants') AS entry
+            WHERE instr(entry.value, '"checkpoint":') GROUP BY entry.value ORDER BY max(requested) DESC, min(entry.key)
+            """
+        ) { try CanonicalJSON.value(Variant.self, $0["variant"]) }
+    }
+
     /// The samples of a run, in the test set's order.
     package func samples(run: Int64) throws -> [SampleRecord] {
         try fetch(
@@ -318,6 +342,7 @@ extension Store {
                 ]
             ) { row in (sample: row["hash"] as String, video: try Self.video(row)) }
             .filter { samples.contains($0.sample) && seeds.contains($0.video.seed) }.map(\.video)
+            .filter { !request.omittedVideos.contains(VideoAddress($0)) }
         }
     }
 }

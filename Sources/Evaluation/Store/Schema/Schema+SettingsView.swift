@@ -8,10 +8,11 @@ extension Schema {
             FROM run, json_each(run.plan, '$.variants') AS entry
         ), listed AS (
             SELECT run, position, json_extract(entry.value, '$.name') AS setting, json_extract(entry.value, '$.value') AS value,
-                json_extract(entry.value, '$.origin') AS origin, json_extract(entry.value, '$.level') AS level
+                json_extract(entry.value, '$.origin') AS origin, json_extract(entry.value, '$.level') AS level,
+                json_extract(entry.value, '$.checkpoint.finalStep') AS final_step
             FROM planned, json_each(settings) AS entry
         ), found AS (
-            SELECT run, position, setting, value, origin, coalesce(level,
+            SELECT run, position, setting, value, origin, final_step, coalesce(level,
                 CASE WHEN origin IS NULL AND min(value) OVER alike <> max(value) OVER alike THEN value END) AS level
             FROM listed WINDOW alike AS (PARTITION BY run, setting)
         )
@@ -20,7 +21,7 @@ extension Schema {
                 AS number,
             origin, level IS NOT NULL AS is_factor, level,
             CASE WHEN level GLOB 'checkpoint-[0-9]*' AND level NOT GLOB 'checkpoint-*[^0-9]*'
-                THEN CAST(substr(level, length('checkpoint-') + 1) AS INTEGER) END AS step
+                THEN CAST(substr(level, length('checkpoint-') + 1) AS INTEGER) ELSE final_step END AS step
         FROM found
         JOIN runs ON runs.run = found.run
         JOIN variant ON variant.run = found.run AND variant.position = found.position;

@@ -5,7 +5,8 @@ extension Schema {
     /// Variants can be compared fairly only on the same samples, so the view repeats the rule of `CommonSamples` in
     /// `Analysis`:
     ///
-    /// 1. `competing` lists the variants that are compared, without controls and reference videos.
+    /// 1. `competing` lists the variants that are compared, without controls, reference videos and deleted checkpoints that
+    ///    lack videos.
     /// 2. `ranked` excludes those that lack many samples.
     /// 3. `common` lists the samples that all ranked variants have.
     /// 4. `found` averages ranked variants over these samples, and all others over their own samples.
@@ -29,6 +30,7 @@ extension Schema {
             WHERE run.id IN (SELECT run FROM chosen) AND json_extract(plan, '$.stopping') IS NULL
                 AND NOT coalesce(json_extract(entry.value, '$.isControl'), 0)
                 AND NOT coalesce(json_extract(entry.value, '$.isReal'), 0)
+                AND NOT coalesce(json_extract(entry.value, '$.isIncomplete'), 0)
         ), scored AS MATERIALIZED (
             SELECT run, metric, variant, sample, count(value) AS count, sum(value) AS total FROM video_scores
             WHERE run IN (SELECT run FROM chosen) AND status = 'finished' GROUP BY run, metric, variant, sample

@@ -28,8 +28,8 @@ package struct StoredResults: PlanningHost {
     package var acceptsOtherPaths = false
     /// Reads the records of other results folders whose videos the command may take.
     package var neighbours: @Sendable () -> [ProgramRecord] = { [] }
-    /// See `EvaluationContext.isDivided`.
-    package var isDivided = false
+    /// The databases of the same results, such as those of shards, from which the command copies finished videos.
+    package var spareStores: [String] = []
     /// The run that is being reproduced.
     package var original: (store: String, run: Int64)?
 
@@ -42,20 +42,27 @@ package struct StoredResults: PlanningHost {
         var records: [ProgramRecord] = []
         var edits: [HarmlessEdit] = []
         var readable: [String] = []
-        for (index, path) in stores.uniqued().enumerated() where PathKind(at: path) == .file {
-            do {
-                let store = try Store(path: path, access: .readOnly)
-                defer { try? store.close() }
-                records += try store.programs()
-                edits += try store.harmlessEdits()
-                readable.append(path)
-            } catch is StoreError where index > 0 {
-                continue
-            }
+        try read(stores) { store, path in
+            records += try store.programs()
+            edits += try store.harmlessEdits()
+            readable.append(path)
         }
         return ProgramHistory(
             records, edits: edits, keepingVideos: keepsVideos ? StoredEvidence(stores: readable) : nil,
             acceptsOtherPaths: acceptsOtherPaths || keepsVideos, neighbours: neighbours)
+    }
+
+    /// Calls `body` with each database that exists. All but the first are skipped if they are damaged.
+    private func read(_ paths: [String], _ body: (Store, _ path: String) throws -> Void) throws {
+        for (index, path) in paths.uniqued().enumerated() where PathKind(at: path) == .file {
+            do {
+                let store = try Store(path: path, access: .readOnly)
+                defer { try? store.close() }
+                try body(store, path)
+            } catch is StoreError where index > 0 {
+                continue
+            }
+        }
     }
 
     package func storedSamples() throws -> [(id: String, imageHash: String?, prompt: String?)] {
@@ -78,14 +85,27 @@ package struct StoredResults: PlanningHost {
     }
 
     package func storedCheckpoints() throws -> [(variant: Variant, paths: [String])] {
-        guard !isDivided, let path = stores.first, PathKind(at: path) == .file else { return [] }
-        let store = try Store(path: path, access: .readOnly)
-        defer { try? store.close() }
-        let variants = try store.runsByRequest().flatMap { try store.run($0).decodedPlan().variants }
-        return variants.uniqued().compactMap { variant in
-            guard let weights = variant.settings?.first(where: { $0.checkpoint != nil }) else { return nil }
-            return (variant, [weights.value] + store.pathsAfterMove(of: weights.value))
+        var found: [(variant: Variant, paths: [String])] = []
+        try read(stores.prefix(1) + spareStores) { store, _ in
+            for variant in try store.variantsWithCheckpoints() {
+                guard let weights = variant.settings?.first(where: { $0.checkpoint != nil }) else { continue }
+                found.append((variant, [weights.value] + store.pathsAfterMove(of: weights.value)))
+            }
         }
+        return found
+    }
+
+    package func availableVideos(generatedBy generator: String) throws -> Set<GenerationKey> {
+        var keys: Set<GenerationKey> = []
+        try read(stores.prefix(1) + spareStores) { store, _ in
+            for (key, versions) in try store.videos(generatedBy: generator) where !keys.contains(key) {
+                let isIntact = versions.contains {
+                    (try? FileHash.of(store.absolute($0.file.path))) == $0.file.sha256
+                }
+                if isIntact { keys.insert(key) }
+            }
+        }
+        return keys
     }
 
     package func storedVersions(ofTestSet id: String) throws -> [String] {

@@ -14,7 +14,7 @@ extension ResolvedPlan {
     package func request(_ environment: RunEnvironment) throws -> RunRequest {
         var machine = environment.machine
         machine.accelerator = Compute.current.device.runner?.details
-        return RunRequest(
+        var request = RunRequest(
             planHash: try plan.hash, plan: try CanonicalJSON.text(plan),
             testSet: TestSetRecord(
                 name: plan.testSet.id, version: plan.testSet.version, hash: plan.testSet.hash,
@@ -24,6 +24,8 @@ extension ResolvedPlan {
             samples: samples, variants: plan.variants, encoding: plan.encoding,
             arithmetic: plan.arithmetic, metrics: plan.metrics,
             codeVersion: environment.codeVersion, machine: try CanonicalJSON.text(machine))
+        request.omittedVideos = plan.omittedVideos
+        return request
     }
 
     /// Returns the path of a video's file.

@@ -9,6 +9,31 @@ extension TrainingCheckpoint {
     static func all(named path: String) -> [TrainingCheckpoint] {
         all(at: PathKind(at: path) == .file ? [path] : VideoArgument.expanding(path))
     }
+
+    /// The folders in which an entry looks for checkpoints: `a` for `a` itself and for `a/checkpoints/*`.
+    private static func folders(searchedBy path: String) -> [String] {
+        let steps = (path + "/").ranges(of: "/\(stepsFolder)/").last
+        return VideoArgument.expanding(steps.map { String(path[..<$0.lowerBound]) } ?? path)
+    }
+
+    fileprivate static func trainingFolders(searchedBy paths: [String]) -> [String] {
+        trainingFolders(at: paths.flatMap { folders(searchedBy: $0) }.uniqued())
+    }
+
+    /// Returns a checkpoint of the training that has deleted what an entry names, if other entries still find one.
+    static func survivor(of path: String, among entries: [String]) -> TrainingCheckpoint? {
+        let searched = folders(searchedBy: path)
+        let hasOtherContents = searched != [path] && !VideoArgument.expanding(path).isEmpty
+        guard !searched.isEmpty, !hasOtherContents, PathKind(at: path) != .file,
+            trainingFolders(at: searched).contains(where: searched.contains)
+        else { return nil }
+        let present = entries.flatMap { all(named: $0) }
+        let resumed = ResumedTrainings(present, otherFolders: trainingFolders(searchedBy: entries))
+        return present.first { checkpoint in
+            checkpoint.isAverage == TrainingCheckpoint(formerlyAt: path).isAverage
+                && resumed.folders(of: checkpoint).contains(where: searched.contains)
+        }
+    }
 }
 
 // Reads the entries under `models` that name checkpoints of a ConsistI2V training. The checkpoints of one training (a “series”)
@@ -24,6 +49,13 @@ extension PlanFileReader {
         var generator: NamedGenerator
         /// The index in the plan's list of generators at which this one belongs.
         var insertionIndex: Int
+    }
+
+    /// An entry whose checkpoints the training has deleted.
+    struct EmptiedEntry {
+        var path: String
+        /// A checkpoint of the same training.
+        var survivor: TrainingCheckpoint
     }
 
     private struct EntryCheckpoint {
@@ -44,10 +76,14 @@ extension PlanFileReader {
     }
 
     /// Adds a generator for each training. Entries of one training share it if they have the same name and options.
-    func addTrainings(of entries: [CheckpointEntry], to generators: inout [NamedGenerator]) {
+    func addTrainings(
+        of entries: [CheckpointEntry], emptied: [EmptiedEntry], to generators: inout [NamedGenerator]
+    ) {
         let listed = entries.flatMap { entry in entry.checkpoints.map { EntryCheckpoint($0, of: entry) } }
         let usable = listed.filter { $0.obstacle == nil }
-        let resumed = ResumedTrainings(usable.map(\.checkpoint))
+        let searches = entries.compactMap(\.search) + emptied.map(\.path)
+        let resumed = ResumedTrainings(
+            usable.map(\.checkpoint), otherFolders: TrainingCheckpoint.trainingFolders(searchedBy: searches))
         let usableSeries = Set(usable.map(\.checkpoint.series))
         var skipped: [String] = []
         for member in listed {
@@ -70,10 +106,14 @@ extension PlanFileReader {
         for (index, training) in trainings.enumerated().reversed() {
             let checkpoints = resumed.curve(of: training.map(\.checkpoint).uniqued())
             var generator = training[0].entry.generator
-            let title = Self.title(of: resumed.series(of: checkpoints[0]), among: allSeries)
+            let series = resumed.series(of: checkpoints[0])
+            let title = Self.title(of: series, among: allSeries)
             generator.choice.name = generator.choice.name ?? title
             generator.choice.settings.insert(Self.weightsSetting(of: checkpoints), at: 0)
-            generator.choice.checkpointSearches = training.compactMap(\.entry.search).uniqued()
+            generator.choice.checkpointSearches =
+                training.compactMap(\.entry.search).uniqued()
+                + emptied.filter { resumed.series(of: $0.survivor) == series }.map(\.path)
+            generator.choice.trainingFolders = resumed.folders(of: checkpoints[0])
             if index == 0 { generator.choice.skippedCheckpoints = skipped.uniqued() }
             generators.insert(generator, at: min(training[0].entry.insertionIndex, generators.count))
         }

@@ -53,6 +53,9 @@ extension PlanFileReader {
         var folders: [String] = []
         var protocols: [Placed<String?>] = []
         var checkpointEntries: [CheckpointEntry] = []
+        var emptiedEntries: [EmptiedEntry] = []
+        let entryPaths = nodes.compactMap { ($0.value.mapping?["model"] ?? $0.value).scalar?.string }.map(
+            path)
         for node in nodes {
             guard node.value.isNamed else {
                 problems.add(
@@ -99,6 +102,8 @@ extension PlanFileReader {
                 generators.append(generator(program, at: id.line, ownFields))
             } else if let known = GeneratorRegistry.ids.spelt(like: id.value) {
                 generators.append(generator(known, at: id.line, ownFields))
+            } else if let survivor = TrainingCheckpoint.survivor(of: path(id.value), among: entryPaths) {
+                emptiedEntries.append(EmptiedEntry(path: path(id.value), survivor: survivor))
             } else if case let paths = VideoArgument.expanding(path(id.value)), !paths.isEmpty {
                 folders += scoreArguments(of: paths, id, ownFields)
             } else if Spelling(id.value) == Spelling(ChosenGenerator.smallModel) {
@@ -108,7 +113,7 @@ extension PlanFileReader {
                 problems.addUnknown("model", id.value, known, at: id.line)
             }
         }
-        addTrainings(of: checkpointEntries, to: &generators)
+        addTrainings(of: checkpointEntries, emptied: emptiedEntries, to: &generators)
         nameByDifferences(&generators)
         let choices = generators.map(\.choice)
         for index in generators.indices { generators[index].choice = choices[index].named(beside: choices) }

@@ -20,7 +20,7 @@ extension PlanOverrides {
         guard var fields = plan.mapping else { return plan }
         if !generators.isEmpty {
             let models = generators.map {
-                PathKind(at: $0) == .file || Self.namesCheckpoints($0) ? Self.fullPath($0) : $0
+                PathKind(at: $0) == .file || namesCheckpoints($0) ? Self.fullPath($0) : $0
             }
             fields.set("models", Node(models.map { Node($0) }))
         }
@@ -80,11 +80,14 @@ extension PlanOverrides {
 
     private var hasCustomGenerator: Bool {
         let builtIn = GeneratorRegistry.ids + [ChosenGenerator.smallModel]
-        return generators.contains { builtIn.spelt(like: $0) == nil && !Self.namesCheckpoints($0) }
+        return generators.contains { builtIn.spelt(like: $0) == nil && !namesCheckpoints($0) }
     }
 
-    private static func namesCheckpoints(_ model: String) -> Bool {
-        !GeneratorRegistry.ids.contains(model) && !TrainingCheckpoint.all(named: fullPath(model)).isEmpty
+    private func namesCheckpoints(_ model: String) -> Bool {
+        guard !GeneratorRegistry.ids.contains(model) else { return false }
+        let path = Self.fullPath(model)
+        return !TrainingCheckpoint.all(named: path).isEmpty
+            || TrainingCheckpoint.survivor(of: path, among: generators.map(Self.fullPath)) != nil
     }
 
     /// The plan with the keys of the command line. `MergedSettings` writes the settings of models.

@@ -66,9 +66,11 @@ package struct PlanSource: Sendable {
         }
     }
 
+    private func readCopy() throws -> PlanCopy? { try copy.map { PlanCopy(text: try ManifestText.read($0)) } }
+
     /// The plan without the values that replace its own.
     package func originalText() throws -> String {
-        if let copy { return try ManifestText.read(copy) }
+        if let copy = try readCopy() { return copy.plan }
         switch kind {
         case .file:
             guard PathKind(at: name) != nil else {
@@ -102,6 +104,7 @@ package struct PlanSource: Sendable {
         if overrides.ablations != nil { plan.name += "-ablation" }
         plan.run.planText = try originalText()
         plan.run.planValues = try Self.possiblePaths(in: parsedYAML()).uniqued()
+        if let fixed = try readCopy()?.checkpoints, !fixed.isEmpty { plan.run.fixedCheckpoints = Set(fixed) }
         plan.run.request = command(with: options)
         plan.run.directory = FileManager.default.currentDirectoryPath
         plan.changingOptions = overrides.affectingResults.commandOptions

@@ -23,9 +23,14 @@ struct ShardChoice {
     let folders: [String]
     private let leftovers: [String]
 
-    init(in results: SweepFolder, for plans: [RunPlan]) throws {
-        let hashes = Set(try plans.map { try $0.hash })
-        let candidates = try results.shardFolders.map { try Self.candidate($0, hashes) }
+    /// - Parameters:
+    ///   - plans: those of the merge; nil if they depend on the choice.
+    ///   - checkpoints: has the plans of each shard of a training.
+    init(in results: SweepFolder, for plans: [RunPlan]?, checkpoints: ShardCheckpoints? = nil) throws {
+        let hashes = try plans.map { try Set($0.map { try $0.hash }) }
+        let candidates = try results.shardFolders.map { folder in
+            try Self.candidate(folder, checkpoints?.plans(ofShard: folder) ?? plans)
+        }
         let newestFirst = candidates.filter { $0.shard != nil }.sorted { $0.requestTime > $1.requestTime }
         let divisions = newestFirst.grouped(by: \.shard?.count)
         let completeDivision = divisions.first { division in
@@ -49,14 +54,15 @@ struct ShardChoice {
         leftovers = candidates.filter { $0.shard != nil }.map(\.folder).filter { !chosen.contains($0) }
     }
 
-    private static func candidate(_ path: String, _ hashes: Set<String>) throws -> Candidate {
+    private static func candidate(_ path: String, _ plans: [RunPlan]?) throws -> Candidate {
         let folder = SweepFolder(path)
         guard PathKind(at: folder.store) != nil else { return Candidate(folder: path) }
         let store = try Store(path: folder.store, access: .readOnly)
         defer { try? store.close() }
+        let storedHashes = try store.runs().map { try $0.decodedPlan().hash }
         return Candidate(
             folder: path, shard: try store.shard(),
-            hasPlan: hashes.isSubset(of: try store.runs().map { try $0.decodedPlan().hash }),
+            hasPlan: try plans?.allSatisfy { try storedHashes.contains($0.hash) } ?? false,
             requestTime: try store.lastExperiment()?.requested ?? 0)
     }
 

@@ -20,6 +20,8 @@ public struct ShardMerge {
     private let codeVersion: String?
     /// Matches the custom models of the shards. If it is nil, they must have the same keys in all shards.
     var programs: ShardPrograms?
+    /// Gives each shard of a training the plans with its own checkpoints.
+    var checkpoints: ShardCheckpoints?
     /// The inputs of each plan, for naming the files that differ from a shard's.
     var inputs: [RunInputs] = []
 
@@ -28,6 +30,8 @@ public struct ShardMerge {
         var folder: SweepFolder
         var database: String
         var shard: ShardRecord
+        /// The plans that it must have.
+        var plans: [RunPlan]
         /// The run of each test set of the plan.
         var runs: [Run]
     }
@@ -101,10 +105,10 @@ public struct ShardMerge {
     /// one.
     private func recordMachines(of parts: [Part], in store: Store) throws {
         let records = try store.runs()
-        for (index, plan) in plans.enumerated() {
+        for index in plans.indices {
             guard let libraries = Self.libraries(of: parts.map { $0.runs[index] }) else { continue }
-            let hash = try plan.hash
-            for record in records where record.planHash == hash {
+            let hashes = try parts.map { try $0.plans[index].hash }
+            for record in records where hashes.contains(record.planHash) {
                 try store.changeMachine(of: record.id) { machine in
                     machine.libraries = libraries.adding(machine.libraries)
                     machine.add(parts.flatMap { $0.runs[index].deviceChecks })
@@ -163,6 +167,7 @@ public struct ShardMerge {
                     first.folder.path, part.folder.path, what: "the version of i2vbench",
                     first: other.versionText, second: run.versionText)
             }
+            guard part.plans == first.plans else { continue }
             try requireSame(first.runs.map(\.plan), first.folder.path, part)
         }
         for part in parts {
@@ -176,14 +181,16 @@ public struct ShardMerge {
                     planFile, part.folder.path, what: "the version of i2vbench", first: codeVersion,
                     second: run.versionText)
             }
-            try requireSame(plans, planFile, part)
+            try requireSame(part.plans, planFile, part)
         }
         try requireEveryShard(parts)
         return parts
     }
 
     private func part(_ folder: SweepFolder, earlierVersion mustMatch: (String) -> Bool) throws -> Part {
-        let database = try programs?.database(at: folder.store, ofShard: folder.path) ?? folder.store
+        let plans = try checkpoints?.plans(ofShard: folder.path) ?? plans
+        let database =
+            try programs?.database(at: folder.store, ofShard: folder.path, for: plans) ?? folder.store
         let store = try Store(path: database, access: .readOnly)
         defer { try? store.close() }
         guard let shard = try store.shard() else {
@@ -228,7 +235,7 @@ public struct ShardMerge {
                 isInterrupted: record.state == .interrupted, libraries: record.libraries,
                 deviceChecks: record.deviceChecks)
         }
-        return Part(folder: folder, database: database, shard: shard, runs: runs)
+        return Part(folder: folder, database: database, shard: shard, plans: plans, runs: runs)
     }
 
     private func requireSameFiles(_ today: RunInputs, as earlier: RunInputs, of shard: SweepFolder) throws {

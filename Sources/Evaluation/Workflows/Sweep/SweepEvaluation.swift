@@ -109,8 +109,6 @@ public struct SweepEvaluation: Sendable {
         }
         if part == .whole {
             context.overview = { [folder] in try UnmergedShards(in: folder.path)?.open() }
-        } else {
-            context.isDivided = true
         }
         var driver = try EvaluationDriver(plan, only: filter, context: context)
         driver.part = part
@@ -154,11 +152,20 @@ public struct SweepEvaluation: Sendable {
     {
         var driver = try driver()
         driver.part = .joined
-        driver.context.isDivided = true
         driver.context.otherStores += shards.map { SweepFolder($0).store }
-        driver.storage = MergedStorage(
+        var storage = MergedStorage(
             planFile: plan.run.request?.operands.first ?? plan.file, shards: shards, target: folder,
-            context: driver.context)
+            context: driver.context, checkpoints: ShardCheckpoints(driver))
+        // The plan of a training depends on what its shards have, so they are chosen first.
+        if let checkpoints = storage.checkpoints {
+            if shards.isEmpty {
+                storage.chosen = try ShardChoice(in: folder, for: nil, checkpoints: checkpoints)
+            }
+            let folders = storage.chosen?.folders ?? shards
+            driver.context.mergedFolders = folders
+            try driver.fixCheckpoints(plan.run.fixedCheckpoints ?? checkpoints.common(to: folders))
+        }
+        driver.storage = storage
         return try driver.run(observer: observer, interruption: interruption) {
             try report($0, of: driver, observer)
         }
@@ -251,14 +258,17 @@ private struct MergedStorage: ResultStorage {
     let shards: [String]
     let target: SweepFolder
     let context: EvaluationContext
+    let checkpoints: ShardCheckpoints?
+    var chosen: ShardChoice?
 
     func open(for resolved: [ResolvedPlan], observer: any RunObserver) throws -> Store {
         let plans = resolved.map(\.plan)
-        let chosen = try shards.isEmpty ? ShardChoice(in: target, for: plans) : nil
+        let chosen = try chosen ?? (shards.isEmpty ? ShardChoice(in: target, for: plans) : nil)
         if let note = chosen?.note { observer.report(note) }
         var merge = ShardMerge(plans, planFile: planFile, folders: chosen?.folders ?? shards)
         merge.inputs = resolved.map(RunInputs.init)
-        merge.programs = ShardPrograms(plans, context)
+        merge.programs = ShardPrograms(context)
+        merge.checkpoints = checkpoints
         defer { withExtendedLifetime(merge) {} }
         return try merge.join(into: target, observer: observer)
     }

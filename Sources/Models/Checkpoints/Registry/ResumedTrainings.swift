@@ -14,10 +14,21 @@ package struct ResumedTrainings: Sendable {
     /// The folder that continues each folder.
     private var successors: [String: String] = [:]
 
-    package init(_ checkpoints: [TrainingCheckpoint]) {
-        let folders = checkpoints.filter { $0.position != nil }.map(\.training).uniqued()
-        guard folders.count > 1 else { return }
-        let resumptions = folders.compactMap { Self.resumption(of: $0, among: folders) }
+    /// - Parameter otherFolders: further folders of the command. One counts if a training has resumed it, because it may have
+    ///   lost its checkpoints since.
+    package init(_ checkpoints: [TrainingCheckpoint], otherFolders: [String] = []) {
+        var folders = checkpoints.filter { $0.position != nil }.map(\.training).uniqued()
+        let candidates = (folders + otherFolders).uniqued()
+        guard candidates.count > 1 else { return }
+        var resumptions: [Resumption] = []
+        var index = 0
+        while index < folders.count {
+            if let resumption = Self.resumption(of: folders[index], among: candidates) {
+                resumptions.append(resumption)
+                if !folders.contains(resumption.earlierFolder) { folders.append(resumption.earlierFolder) }
+            }
+            index += 1
+        }
         for branches in resumptions.grouped(by: \.earlierFolder) {
             // Folders that resume the same checkpoint are different trainings, and none of them is the continuation.
             let lastStep = branches.map(\.step).max()

@@ -16,7 +16,7 @@ package struct TrainingCheckpoint: Sendable, Hashable {
 
     private static let unet = "unet"
     private static let average = "unet_ema"
-    static let stepsFolder = "checkpoints"
+    package static let stepsFolder = "checkpoints"
 
     /// Returns nil unless the path is a folder `unet` or `unet_ema`, a file in one, or a folder that has a `unet`.
     ///
@@ -75,6 +75,18 @@ package struct TrainingCheckpoint: Sendable, Hashable {
     /// The path of its training's configuration, which may not exist.
     package var configurationFile: String { "\(training)/\(TrainingConfiguration.fileName)" }
 
+    /// The path or name of the model that its training has started from, if its configuration says so.
+    package var startingModel: String? {
+        TrainingConfiguration(file: configurationFile)?.text("pretrained_model_path")
+    }
+
+    /// The step at which its training has ended, if it is the final model. The script writes -1 for a number of epochs.
+    package var finalStep: Int? {
+        guard name == VariantSetting.finalCheckpoint else { return nil }
+        let step = TrainingConfiguration(file: configurationFile)?.text("max_train_steps").flatMap { Int($0) }
+        return step.flatMap { $0 > 0 ? $0 : nil }
+    }
+
     private var isInTraining: Bool {
         folder.parentFolder.fileName == Self.stepsFolder || PathKind(at: configurationFile) == .file
     }
@@ -118,6 +130,16 @@ package struct TrainingCheckpoint: Sendable, Hashable {
         return found.uniqued().grouped(by: \.series).flatMap { series in
             series.sorted { $0.position ?? 0 < $1.position ?? 0 }
         }
+    }
+
+    /// The paths that are folders of trainings, with or without checkpoints, and their subfolders that are.
+    package static func trainingFolders(at paths: [String]) -> [String] {
+        (paths + paths.flatMap(entries)).filter(isTrainingFolder)
+    }
+
+    private static func isTrainingFolder(_ path: String) -> Bool {
+        PathKind(at: "\(path)/\(stepsFolder)") == .folder
+            || PathKind(at: "\(path)/\(TrainingConfiguration.fileName)") == .file
     }
 
     /// The folders in a training that may be checkpoints.

@@ -21,6 +21,17 @@ package struct OtherWeights: Sendable {
     var all: WeightChoice { .list(named + [common]) }
 }
 
+/// A generator's weights, with what a lone U-Net gets from other models.
+package struct CompletedWeights: Sendable {
+    /// The sources of all networks.
+    package var sources: WeightChoice
+    package var schedule: BorrowedSchedule?
+    /// The parts of which neither the training nor the user says anything. They are those of the command's weights.
+    package var guessedParts: [String] = []
+
+    init(_ sources: WeightChoice) { self.sources = sources }
+}
+
 // An intermediate checkpoint has only a U-Net, so its VAE and text encoder come from another model.
 extension ConsistI2VModel {
     private static let otherParts: [Component] = [.autoencoder, .textEncoder]
@@ -35,9 +46,9 @@ extension ConsistI2VModel {
     ///
     /// - Throws: `GeneratorError.modelFile` if nothing fits the U-Net, or if the parts of its training are unknown.
     package static func completing(_ weights: WeightChoice, with others: OtherWeights, locator: WeightLocator)
-        throws -> WeightChoice
+        throws -> CompletedWeights
     {
-        guard case .path(let path) = weights else { return weights }
+        guard case .path(let path) = weights else { return CompletedWeights(weights) }
         let unetPath = try locator.resolve(path, for: ConsistI2VUNet.name)
         let checkpoint = TrainingCheckpoint(unetPath)
         let named = others.named.map(withResourceFolder)
@@ -46,8 +57,8 @@ extension ConsistI2VModel {
             guard checkpoint?.name == VariantSetting.finalCheckpoint, !named.isEmpty,
                 let suppliers = try suppliers(among: (named + [weights])[...], locator),
                 try !haveSameParts(suppliers, as: weights, locator, ifUnknown: false)
-            else { return weights }
-            return .list([.path(unetPath)] + suppliers.uniqued())
+            else { return CompletedWeights(weights) }
+            return CompletedWeights(.list([.path(unetPath)] + suppliers.uniqued()))
         }
 
         let finalModel = checkpoint.flatMap { TrainingCheckpoint(others.trainings.finalModel(of: $0)) }
@@ -56,10 +67,8 @@ extension ConsistI2VModel {
                     ? WeightChoice.path($0.folder) : nil
             }
         let sources = others.all.entries.map(withResourceFolder) + [finalModel].compactMap(\.self)
-        guard
-            var suppliers = try fittingSuppliers(
-                among: sources, of: UNetFile(unetPath, givenAs: path), locator)
-        else {
+        let file = UNetFile(unetPath, givenAs: path)
+        guard var suppliers = try fittingSuppliers(among: sources, of: file, locator) else {
             throw GeneratorError.modelFile(
                 path: path, expected: "a VAE and a text encoder that fit its U-Net",
                 found: "none in the weights \(others.all) or in a final_checkpoint of its training",
@@ -68,15 +77,51 @@ extension ConsistI2VModel {
             )
         }
 
-        guard !suppliers.allSatisfy(named.contains) else { return .list([weights] + suppliers.uniqued()) }
+        var guessedParts: [String] = []
         if let finalModel {
-            if try !haveSameParts(suppliers, as: finalModel, locator, ifUnknown: true) {
+            if !suppliers.allSatisfy(named.contains),
+                try !haveSameParts(suppliers, as: finalModel, locator, ifUnknown: true)
+            {
                 suppliers = suppliers.map { named.contains($0) ? $0 : finalModel }
             }
-        } else if let checkpoint, named.isEmpty, suppliers.allSatisfy({ $0 == .official }) {
-            try requireOfficialStart(of: checkpoint, locator)
+        } else if let checkpoint, let start = checkpoint.startingModel {
+            if named.isEmpty, suppliers.allSatisfy({ $0 == .official }) {
+                try requireOfficial(start, of: checkpoint, locator)
+            }
+        } else {
+            guessedParts = zip(otherParts, suppliers).filter { !named.contains($1) }.map(\.0.rawValue)
         }
-        return .list([weights] + suppliers.uniqued())
+
+        var completed = CompletedWeights(.list([weights] + suppliers.uniqued()))
+        if try file.schedule() == nil {
+            let owners = [finalModel].compactMap(\.self) + named
+            completed.schedule = try firstSchedule(among: owners, locator)
+            if completed.schedule == nil, named.allSatisfy(isPath) {
+                guessedParts.append(DDIMSchedulerConfig.folder)
+            }
+        }
+        completed.guessedParts = guessedParts
+        return completed
+    }
+
+    private static func isPath(_ source: WeightChoice) -> Bool {
+        if case .path = source { true } else { false }
+    }
+
+    /// The schedule of the first model or checkpoint that states one. Official and synthetic weights end the search, because
+    /// they supply the full-size model's themselves.
+    private static func firstSchedule(among sources: [WeightChoice], _ locator: WeightLocator) throws
+        -> BorrowedSchedule?
+    {
+        for source in sources.prefix(while: isPath) {
+            let path = source.description
+            let unet = try locator.file(of: ConsistI2VUNet.name, in: source)
+            let schedule =
+                try unet.map { try UNetFile($0, givenAs: path).schedule() }
+                ?? UNetFile.schedule(ofModel: path)
+            if let schedule { return BorrowedSchedule(configuration: schedule, owner: path.fileName) }
+        }
+        return nil
     }
 
     /// The first sources of a VAE and a text encoder that fit a U-Net; nil if there are none.
@@ -107,12 +152,16 @@ extension ConsistI2VModel {
             guard let own = try file(of: part, in: model, locator),
                 let other = try file(of: part, in: supplier, locator)
             else { return ifUnknown }
-            guard own != other else { return true }
-            // Every checkpoint of a training asks the same question.
-            let stamp = FileStamp.current(other)
-            return try FileDigests.current.fact("values of \(stamp.path) \(stamp.text)", about: own) {
-                try Checkpoint.open(own).hasSameValues(as: Checkpoint.open(other))
-            }
+            return try haveSameValues(own, other)
+        }
+    }
+
+    private static func haveSameValues(_ own: String, _ other: String) throws -> Bool {
+        guard own != other else { return true }
+        // Every checkpoint of a training asks the same question.
+        let stamp = FileStamp.current(other)
+        return try FileDigests.current.fact("values of \(stamp.path) \(stamp.text)", about: own) {
+            try Checkpoint.open(own).hasSameValues(as: Checkpoint.open(other))
         }
     }
 
@@ -124,11 +173,11 @@ extension ConsistI2VModel {
     }
 
     /// Throws if a training has started from a model that may have other parts than the official ones.
-    private static func requireOfficialStart(of checkpoint: TrainingCheckpoint, _ locator: WeightLocator)
+    private static func requireOfficial(
+        _ start: String, of checkpoint: TrainingCheckpoint, _ locator: WeightLocator
+    )
         throws
     {
-        let configuration = TrainingConfiguration(file: checkpoint.configurationFile)
-        guard let start = configuration?.text("pretrained_model_path") else { return }
         let isOfficial: Bool
         if PathKind(at: start + "/vae") == .folder {
             isOfficial = try haveSameParts(
@@ -173,10 +222,7 @@ extension ConsistI2VModel {
         -> [WeightChoice]?
     {
         let found = try otherParts.compactMap { part in
-            try sources.first { source in
-                guard case .path = source else { return true }
-                return try locator.file(of: network(part), in: source) != nil
-            }
+            try sources.first { try !isPath($0) || locator.file(of: network(part), in: $0) != nil }
         }
         return found.count == otherParts.count ? found : nil
     }
@@ -194,17 +240,39 @@ extension ConsistI2VModel {
     /// What reports say of a user's checkpoint; nil for other weights.
     ///
     /// - Parameter weights: with the sources of all parts.
-    package static func record(of weights: WeightChoice, sha256: String, locator: WeightLocator) throws
-        -> VariantSetting.Checkpoint?
-    {
+    package static func record(
+        of weights: WeightChoice, sha256: String, beside others: OtherWeights, locator: WeightLocator
+    ) throws -> VariantSetting.Checkpoint? {
         let sources = try locator.sources(of: Component.allCases.map(network), in: weights)
         guard let unet = try locator.file(of: ConsistI2VUNet.name, in: sources[0]),
             let checkpoint = TrainingCheckpoint(unet)
         else { return nil }
         let names = sources.dropFirst().map(\.description.fileName)
         let training = checkpoint.series.fileName
-        return VariantSetting.Checkpoint(
+        var record = VariantSetting.Checkpoint(
             training: training, name: checkpoint.position == nil ? training : checkpoint.name, sha256: sha256,
             otherParts: Set(sources).count == 1 ? [] : names)
+        record.finalStep = checkpoint.finalStep
+        record.equivalentParts = try equivalents(
+            of: Array(sources.dropFirst()), for: UNetFile(unet, givenAs: unet), in: others.common, locator)
+        return record
+    }
+
+    /// The hashes of the parts in the command's weights that have the values of a model's parts in other files. A guessed part
+    /// comes from those weights, so this tells whether it differs from the model's.
+    private static func equivalents(
+        of suppliers: [WeightChoice], for unet: UNetFile, in common: WeightChoice, _ locator: WeightLocator
+    ) throws -> [String: String]? {
+        let sources = common.entries.map(withResourceFolder)
+        guard let guesses = try fittingSuppliers(among: sources, of: unet, locator) else { return nil }
+        var hashes: [String: String] = [:]
+        for (index, part) in otherParts.enumerated() where suppliers[index] != guesses[index] {
+            guard let own = try file(of: part, in: suppliers[index], locator),
+                let guessed = try file(of: part, in: guesses[index], locator),
+                try haveSameValues(own, guessed)
+            else { continue }
+            hashes[part.rawValue] = try locator.weights(for: network(part), guesses[index]).identity.sha256
+        }
+        return hashes.isEmpty ? nil : hashes
     }
 }

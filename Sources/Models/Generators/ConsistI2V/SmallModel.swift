@@ -9,10 +9,11 @@ extension ConsistI2VModel {
     /// Like `open`, but `small` is this model instead of the demo's.
     static func openIncludingSmall(_ setup: GeneratorSetup) throws -> ConsistI2VModel {
         let others = OtherWeights(named: [], common: .official, trainings: ResumedTrainings([]))
-        let weights = try completing(setup.weights, with: others, locator: setup.locator)
+        let weights = try completing(setup.weights, with: others, locator: setup.locator).sources
         let sources = try setup.locator.sources(of: Component.allCases.map(network), in: weights)
         guard weights.prefersSmall, sources.allSatisfy({ $0 == .demo }) else {
-            return try open(weights, size: setup.size ?? .full, locator: setup.locator)
+            return try open(
+                weights, size: setup.size ?? .full, schedule: setup.schedule, locator: setup.locator)
         }
         return try ConsistI2VModel(smallConfiguration.get()) { component in
             let folder = resource("\(smallFolder)/\(component.rawValue)").path

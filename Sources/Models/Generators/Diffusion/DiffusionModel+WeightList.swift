@@ -3,22 +3,31 @@ import Files
 import Foundation
 import Networks
 
+/// The noise schedule of another model, for a U-Net that has none.
+package struct BorrowedSchedule: Sendable {
+    var configuration: DDIMSchedulerConfig
+    /// The name of that model.
+    var owner: String
+}
+
 extension DiffusionModel {
     /// Opens a model whose components each come from the first source of a list that has them.
     ///
     /// In a mix, a component has the configuration in its own folder, or else that of the full-size model. The tokenizer comes
-    /// with the text encoder. A U-Net without a configuration or noise schedule has that of the next model in the list.
+    /// with the text encoder. A U-Net without a configuration or noise schedule has that of the next model in the list,
+    /// unless `schedule` is given.
     ///
     /// - Throws: `GeneratorError.modelFile` if the components do not fit each other.
-    static func open(list: WeightChoice, size: GeneratorSize, locator: WeightLocator) throws -> DiffusionModel
-    {
+    static func open(
+        list: WeightChoice, size: GeneratorSize, schedule: BorrowedSchedule?, locator: WeightLocator
+    ) throws -> DiffusionModel {
         let sources = try locator.sources(of: Component.allCases.map(network), in: list)
         if Set(sources).count == 1 { return try open(sources[0], size: size, locator: locator) }
         var parts: [Component: any WeightSource] = [:]
         var configuration = UNet.fullConfiguration
         var tokenizer: Tokenizer?
         let warnings = try configureUNet(
-            &configuration, from: list.sources.drop { $0 != sources[0] }, locator)
+            &configuration, from: list.sources.drop { $0 != sources[0] }, borrowing: schedule, locator)
         for (component, source) in zip(Component.allCases, sources) {
             let part = try weights(of: component, from: source, locator: locator)
             parts[component] = part
@@ -52,7 +61,8 @@ extension DiffusionModel {
     /// - Parameter sources: that of the U-Net, and those after it.
     /// - Returns: what was assumed.
     private static func configureUNet(
-        _ configuration: inout Configuration, from sources: ArraySlice<WeightChoice>, _ locator: WeightLocator
+        _ configuration: inout Configuration, from sources: ArraySlice<WeightChoice>,
+        borrowing borrowed: BorrowedSchedule?, _ locator: WeightLocator
     ) throws -> [String] {
         // Official weights have the configuration of the full-size model.
         let paths = sources.prefix { if case .path = $0 { true } else { false } }
@@ -69,9 +79,11 @@ extension DiffusionModel {
             warnings = file.warnings
         }
         guard let own = paths.first, scheduleSource != own else { return warnings }
+        if let borrowed { configuration.scheduler = borrowed.configuration }
+        let owner = borrowed?.owner ?? scheduleSource?.description.fileName ?? "the official model"
         return warnings + [
             "the checkpoint has no noise schedule (scheduler/, or config.yaml of its training run), so that of "
-                + "\(scheduleSource?.description.fileName ?? "the official model") is used"
+                + "\(owner) is used"
         ]
     }
 

@@ -227,15 +227,17 @@ extension DiffusionModel {
     ///
     /// - Parameters:
     ///   - size: the configuration for synthetic weights. Other weights have their own.
+    ///   - schedule: for a U-Net in a list that has none.
     ///   - locator: finds the folder of published weights.
     /// - Throws: `CheckpointError` or `GeneratorError` for weights that are missing or do not fit.
     package static func open(
-        _ weights: WeightChoice, size: GeneratorSize, locator: WeightLocator
+        _ weights: WeightChoice, size: GeneratorSize, schedule: BorrowedSchedule? = nil,
+        locator: WeightLocator
     ) throws -> DiffusionModel {
         switch weights {
         case .list:
             // Several sources, such as `my-unet,official`, each of which may supply some of the components.
-            return try open(list: weights, size: size, locator: locator)
+            return try open(list: weights, size: size, schedule: schedule, locator: locator)
         case .synthetic(let salt):
             return try synthetic(size, salt: salt)
         case .demo, .small:

@@ -270,6 +270,9 @@ package struct ImageSampler {
 ///
 /// Defaults are those of ConsistI2V, which differ from Stable Diffusion's. The class of the scheduler does not choose the sampler of videos.
 package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
+    /// Its folder in a diffusers model.
+    package static let folder = "scheduler"
+
     @ConfigKey("num_train_timesteps") package var trainingSteps = 1000
     @ConfigKey("beta_start") package var betaStart = 0.00085
     @ConfigKey("beta_end") package var betaEnd = 0.012

@@ -39,15 +39,24 @@ struct UNetFile {
 
     /// The schedule that lies beside it, or else that of its training's configuration or final model; nil if there is none.
     func schedule() throws -> DDIMSchedulerConfig? {
-        if let own = try Self.schedule(ofModel: modelFolder) { return own }
+        if let own = try Self.schedule(ofModel: modelFolder) {
+            // The last point of a curve has the schedule of the others. They report a configuration that cannot be read.
+            let isFinal = modelFolder.fileName == VariantSetting.finalCheckpoint
+            return isFinal ? (try? statedSchedule()) ?? own : own
+        }
+        return try statedSchedule()
+            ?? TrainingCheckpoint(path).flatMap { try Self.schedule(ofModel: $0.finalModel) }
+    }
+
+    private func statedSchedule() throws -> DDIMSchedulerConfig? {
         for file in trainingFiles {
             if let schedule = try Self.trainingSchedule(in: file) { return schedule }
         }
-        return try TrainingCheckpoint(path).flatMap { try Self.schedule(ofModel: $0.finalModel) }
+        return nil
     }
 
-    private static func schedule(ofModel folder: String) throws -> DDIMSchedulerConfig? {
-        let file = folder + "/scheduler/scheduler_config.json"
+    static func schedule(ofModel folder: String) throws -> DDIMSchedulerConfig? {
+        let file = "\(folder)/\(DDIMSchedulerConfig.folder)/scheduler_config.json"
         FileDigests.current.see(file)
         guard PathKind(at: file) == .file else { return nil }
         let schedule: DDIMSchedulerConfig = try ModelFolder.decode(file)
