@@ -132,17 +132,21 @@ class PackageTests(unittest.TestCase):
         systems = [
             {"name": name, "metrics": {"psnr": {"value": value, "error": None, "n": 2}}} for value, name in enumerate(levels)
         ]
-        result = i2vbench.Result(
-            {"order": ["psnr"], "systems": systems, "videos": 6, "left_out": [], "failures": [], "notes": []}
-        )
+        final = {"name": "generator-weights", "checkpoint": {}}
+        variants = [{"id": name, "title": name, "settings": [final]} for name in levels]
+        record = {"order": ["psnr"], "systems": systems, "videos": 6, "left_out": [], "failures": [], "notes": []}
+        result = i2vbench.Result({**record, "content": {"variants": variants}})
         tracker = mock.Mock()
         with mock.patch.object(i2vbench.Result, "factors", {"generator-weights": levels}):
             result.log_to_tensorboard(tracker)
             result.log_to_tensorboard(tracker, step=7)
             result.log_to_wandb(tracker)
+            final["checkpoint"] = {"final_step": 1200}
+            result.log_to_tensorboard(tracker)
         scalars = [call[0] for call in tracker.add_scalar.call_args_list]
+        self.assertEqual(scalars[-1], ("i2vbench/ft/psnr", 2, 1200))
         self.assertEqual(scalars[:2], [("i2vbench/ft/psnr", 1, 500), ("i2vbench/ft/psnr", 0, 1000)])
-        self.assertEqual([step for _, _, step in scalars[2:]], [None, 7, 7, 7])
+        self.assertEqual([step for _, _, step in scalars[2:6]], [None, 7, 7, 7])
         self.assertEqual(tracker.log.call_args_list[0], mock.call({"i2vbench_ft_psnr": 1, "i2vbench_step": 500}))
 
     def test_names_for_trackers(self) -> None:

@@ -289,9 +289,20 @@ class Result:
         for levels in self.factors.values():
             for system, level in levels.items():
                 match = re.fullmatch(r"checkpoint-([0-9]+)", str(level))
-                if match:
-                    points[system] = _CurvePoint(_without_level(system, level), int(match[1]))
+                step = int(match[1]) if match else self._final_step(system) if level == "final_checkpoint" else None
+                if step is not None:
+                    points[system] = _CurvePoint(_without_level(system, level), step)
         return points
+
+    def _final_step(self, system: str) -> Optional[int]:
+        """The step of a final model, if its training's configuration states it."""
+        content = self._record["content"]
+        names = system_names(content)
+        for variant in content["variants"]:
+            for setting in variant.get("settings") or []:
+                if names[variant["id"]] == system and "checkpoint" in setting:
+                    return setting["checkpoint"].get("final_step")
+        return None
 
     def video_scores(self) -> List[VideoScore]:
         """The score of every video in every metric. FVD, FID and other distribution metrics have no per-video values."""
