@@ -10,7 +10,18 @@ import Testing
 @Suite("Generating while earlier videos are stored and scored", .slow)
 struct PipelineTests {
     /// The test doubles compute on the CPU whatever the device is called.
-    private static let gpu = Compute(device: Device(name: "gpu", runner: nil))
+    private struct IdleGPU: GraphRunner {
+        let freeMemory: Int?
+        let details: String? = nil
+        let isFused = true
+
+        func open() {}
+        func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph { throw CancellationError() }
+    }
+
+    private static func gpu(gibibytes: Int = 24) -> Compute {
+        Compute(device: Device(name: "gpu", runner: IdleGPU(freeMemory: gibibytes << 30)))
+    }
 
     private static func wait(until condition: () -> Bool) -> Bool {
         let deadline = ContinuousClock.now + .seconds(60)
@@ -19,13 +30,14 @@ struct PipelineTests {
     }
 
     /// The last video waits for scoring to begin, and scoring waits for the last video to begin.
-    @Test func aGeneratorOnAGPUGoesOnWhileTheCPUScores() throws {
+    @Test(arguments: [(false, 24), (true, 80)])
+    func aGeneratorOnAGPUGoesOnWhileVideosAreScored(hasNetworks: Bool, gibibytes: Int) throws {
         let inTurns = try Bench()
-        inTurns.hasNetworks = false
+        inTurns.hasNetworks = hasNetworks
         try inTurns.run()
 
         let bench = try Bench()
-        bench.hasNetworks = false
+        bench.hasNetworks = hasNetworks
         let begun = Counter()
         let decoded = Counter()
         let timeouts = Counter()
@@ -39,7 +51,7 @@ struct PipelineTests {
             decoded.add()
             if timeouts.value == 0, !Self.wait(until: { begun.value == 16 }) { timeouts.add() }
         }
-        let outcome = try Compute.$current.withValue(Self.gpu) {
+        let outcome = try Compute.$current.withValue(Self.gpu(gibibytes: gibibytes)) {
             try Runner(
                 bench.plan(), store: bench.open(), videoRoot: bench.folder + "/videos",
                 environment: RunEnvironment(decoder: decoder)
@@ -50,6 +62,33 @@ struct PipelineTests {
         #expect(try bench.contents() == inTurns.contents())
     }
 
+    /// This GPU takes turns with scoring, and its second round has two videos. The first is held where its encoding begins, which
+    /// reads the clock, until the second has begun. The second waits for that.
+    @Test func aVideoIsEncodedWhileTheNextIsGenerated() throws {
+        let bench = try Bench()
+        let begun = bench.generators[0].calls
+        let encoding = Counter()
+        let timeouts = Counter()
+        bench.generators[0].before = { call in
+            if call == 3, !Self.wait(until: { encoding.value > 0 }) { timeouts.add() }
+        }
+        let generatingThread = pthread_self()
+        let environment = RunEnvironment(uptime: {
+            if begun.value >= 2, pthread_self() != generatingThread {
+                encoding.add()
+                if timeouts.value == 0, !Self.wait(until: { begun.value >= 3 }) { timeouts.add() }
+            }
+            return 0
+        })
+        let outcome = try Compute.$current.withValue(Self.gpu()) {
+            try Runner(
+                bench.plan(), store: bench.open(), videoRoot: bench.folder + "/videos", environment: environment
+            ).run()
+        }
+        #expect(outcome.isComplete)
+        #expect(timeouts.value == 0)
+    }
+
     @Test(arguments: [true, false]) func anInterruptionOnAGPUStoresEveryGeneratedVideo(hasNetworks: Bool)
         throws
     {
@@ -57,7 +96,7 @@ struct PipelineTests {
         bench.hasNetworks = hasNetworks
         let interruption = Interruption()
         bench.generators[0].before = { if $0 == 5 { interruption.request() } }
-        try Compute.$current.withValue(Self.gpu) {
+        try Compute.$current.withValue(Self.gpu()) {
             let outcome = try bench.run(interruption: interruption)
             #expect(outcome.isInterrupted)
             #expect(outcome.finishedVideos == bench.generators.map(\.calls.value).reduce(0, +))
