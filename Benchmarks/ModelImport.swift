@@ -111,9 +111,13 @@ package struct ModelImport: Sendable {
             folder.standardizedPath
             + "/\(String(plain.prefix(60)))-\(SHA256.hex(of: row.sample.id.utf8).prefix(8))-\(row.seed)"
         let file = try Self.write(frames, stem: stem, rate: FrameRate(comparison.framesPerSecond))
-        return ImportedModel.Video(
+        var video = ImportedModel.Video(
             sample: row.sample.id, index: row.seed, file: file, sha256: try SHA256.hex(ofFile: file),
             original: original, originalSHA256: hash)
+        var format = try OriginalFormat(of: original)
+        format.rate = row.found.framesPerSecond ?? format.rate
+        video.originalFormat = format
+        return video
     }
 
     /// Writes a converted video and returns its path. A different video of an earlier import is kept: stored runs refer to it,

@@ -108,11 +108,16 @@ package struct WindowMatch: Sendable, Codable {
             return pattern.distance(toNearestOf: [GreyImage(window).pattern])
         }
         distance = distances.min() ?? .infinity
-        // Models redraw their first frame, so a slightly smaller distance proves nothing.
-        let limit = 1.5 * distance + 0.02
+        let limit = Self.limit(beside: distance)
         bestFits = fits.indices.filter { distances[$0] <= limit }.map { fits[$0] }
         isPlain = pattern.isPlain
     }
+
+    /// Models redraw their first frame, so a slightly smaller distance proves nothing.
+    private static func limit(beside distance: Float) -> Float { 1.5 * distance + 0.02 }
+
+    /// Whether the nearest window explains the image as well as another view at this distance does.
+    package func isAsClose(as other: Float) -> Bool { distance <= Self.limit(beside: other) }
 
     /// The fits that explain the image: several if the frames cannot tell them apart, and none if it shows something else.
     package var fits: [ReferenceWindow.Fit] { likeness >= .similar ? bestFits : [] }

@@ -38,6 +38,8 @@ class Model:
     encoding: tuple[str, ...] = LOSSLESS
     ending: str = "mkv"
     stride: int = STRIDE
+    #: Whether it shows the whole clip instead of its central square.
+    squeezes: bool = False
 
 
 def h264(quality: int) -> Model:
@@ -49,6 +51,7 @@ MODELS = {
     "side-bars": Model(lambda frames: np.pad(frames, ((0, 0), (0, 0), (BAR, BAR), (0, 0)))),
     "all-bars": Model(lambda frames: np.pad(frames, ((0, 0), (BAR, BAR), (BAR, BAR), (0, 0)))),
     "panels": Model(lambda frames: np.concatenate([np.repeat(frames[:1], len(frames), axis=0), frames], axis=2)),
+    "squeezed": Model(squeezes=True),
     "repeats": Model(lambda frames: np.repeat(frames[::2], 2, axis=0)),
     "frozen": Model(lambda frames: frames[np.minimum(np.arange(len(frames)), 7)]),
     "rate": Model(stride=1),
@@ -61,8 +64,8 @@ MODELS = {
 }
 
 
-def read(clip: Path) -> Frames:
-    scale = f"crop=min(iw\\,ih):min(iw\\,ih),scale={SIDE}:{SIDE}"
+def read(clip: Path, squeezes: bool = False) -> Frames:
+    scale = ("" if squeezes else "crop=min(iw\\,ih):min(iw\\,ih),") + f"scale={SIDE}:{SIDE}"
     output = ["-frames:v", str(SOURCE_FRAMES), "-f", "rawvideo", "-pix_fmt", "rgb24", "-"]
     command = ["ffmpeg", "-v", "error", "-i", str(clip), "-vf", scale, "-vsync", "0", *output]
     pixels = subprocess.run(command, capture_output=True, check=True).stdout
@@ -82,8 +85,10 @@ def draw(clips: list[Path], folder: Path) -> None:
         real = read(clip)
         write(folder / "real" / f"{clip.stem}.mkv", real, SOURCE_RATE, LOSSLESS)
         write(folder / "images" / f"{clip.stem}.png", real[:1], SOURCE_RATE, ())
-        noisy = np.asarray(np.clip(np.rint(real + random.normal(0, NOISE, real.shape)), 0, 255), dtype=np.uint8)
+        noise = random.normal(0, NOISE, real.shape)
         for name, model in MODELS.items():
+            source = read(clip, squeezes=True) if model.squeezes else real
+            noisy = np.asarray(np.clip(np.rint(source + noise), 0, 255), dtype=np.uint8)
             frames = model.change(noisy[:: model.stride][: SOURCE_FRAMES // STRIDE])
             write(folder / name / f"{clip.stem}.{model.ending}", frames, SOURCE_RATE // model.stride, model.encoding)
         shutil.copyfile(clip.with_suffix(".txt"), folder / "base" / f"{clip.stem}.txt")

@@ -5,13 +5,14 @@ import Testing
 
 /// Several frames in a format of images are a video; one frame is a picture.
 @Suite struct AnimationTests {
+    /// Its three frames are shown for 50, 100 and 200 ms, and so are those of the other formats.
     @Test func animatedPNG() throws {
         let reader = try VideoReader(path: fixture("three.png"))
         #expect(reader.properties.frameRate != nil)
         var frames: [VideoFrame] = []
         while let frame = try reader.nextFrame() { frames.append(frame) }
-        #expect(frames.map(\.image) == (0..<3).map { gradient(width: 16, height: 12, seed: $0) })
-        #expect(frames.map(\.seconds) == [0, 0.05, 0.15])
+        #expect(
+            frames.map(\.image) == [0, 1, 1, 2, 2, 2, 2].map { gradient(width: 16, height: 12, seed: $0) })
     }
 
     /// The picture that programs without animations show is no frame of this one.
@@ -31,11 +32,11 @@ import Testing
 
     @Test func animatedWebP() throws {
         let reader = try VideoReader(path: fixture("three.webp"))
-        #expect(reader.properties.declaredFrames == 3)
-        #expect(reader.properties.frameRate == FrameRate(8571, 1000))
+        #expect(reader.properties.declaredFrames == 7)
+        #expect(reader.properties.frameRate == FrameRate(20))
         var frames: [VideoFrame] = []
         while let frame = try reader.nextFrame() { frames.append(frame) }
-        #expect(frames.map(\.seconds) == [0, 0.05, 0.15])
+        #expect(frames.map { $0.seconds.map { (20 * $0).rounded() } } == [0, 1, 2, 3, 4, 5, 6])
         #expect(frames.map(\.image) == (try MediaDecoder().frames(at: fixture("three.gif"))))
     }
 

@@ -67,6 +67,13 @@ struct MomentTests {
         return frames
     }
 
+    private func storedFrames(of path: String) throws -> [VideoFrame] {
+        let source = try LibAVSource(path: path)
+        var frames: [VideoFrame] = []
+        while let frame = try source.nextFrame() { frames.append(frame) }
+        return frames
+    }
+
     private func expect(_ moment: Moment, of film: String, toHave wanted: ArraySlice<VideoFrame>) throws {
         let path = MediaPath.of(moment, in: film)
         #expect(
@@ -77,7 +84,7 @@ struct MomentTests {
 
     @Test(.needs(.ffmpeg), arguments: kinds) func momentsAreSlicesOfTheDecodedFrames(kind: Kind) throws {
         let film = try film(kind)
-        let all = try frames(of: film)
+        let all = try storedFrames(of: film)
         #expect(try VideoReader.length(of: film, upTo: .max) == all.count)
 
         for start in [0, 1, 29, 30, 31, 58, 60, 77, all.count - 8] {

@@ -42,7 +42,10 @@ import Testing
         let reader = try VideoReader(path: fixture("variable.mp4"))
         var times: [Double] = []
         while let frame = try reader.nextFrame() { times.append(try #require(frame.seconds)) }
-        #expect(times == [0, 0.04, 0.24, 0.26, 1, 1.033])
+        #expect(times.filter([0, 0.04, 0.24, 0.26, 1, 1.033].contains).count == 6)
+        // The two long frames are repeated, so that the video lasts as long at its rate.
+        let rate = try #require(reader.properties.frameRate?.value)
+        #expect(abs(Double(times.count - 1) / rate - 1.033) < 1 / rate)
     }
 
     @Test func theDisplayMatrixIsApplied() throws {
@@ -130,9 +133,9 @@ import Testing
         #expect(reader.properties.frameRate != nil)
         var frames: [VideoFrame] = []
         while let frame = try reader.nextFrame() { frames.append(frame) }
-        #expect(frames.map(\.seconds) == [0, 0.05, 0.15])
+        #expect(frames.count == 7)
         let backgrounds: [[UInt8]] = [[200, 30, 40], [20, 180, 60], [10, 20, 220]]
-        for (index, frame) in frames.enumerated() {
+        for (index, frame) in zip([0, 1, 1, 2, 2, 2, 2], frames) {
             #expect((frame.image.width, frame.image.height) == (16, 12))
             #expect(Array(frame.image.pixels[0..<3]) == backgrounds[index])
             let box = (3 * 16 + 3 + 3 * index) * 3

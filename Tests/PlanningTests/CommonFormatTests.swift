@@ -26,14 +26,14 @@ struct CommonFormatTests {
 
     private static func video(rate: Double, seconds: Double = 2) -> CommonFormat.Video {
         let format = FrameReduction.Format(width: 32, height: 32, frames: Int((rate * seconds).rounded()))
-        return CommonFormat.Video(format: format, rate: rate) { nil }
+        return CommonFormat.Video(format: format, rate: rate, framing: .whole)
     }
 
     private static func reductions(of images: [RGBImage]) -> [FrameReduction] {
         let videos = images.map { image in
-            CommonFormat.Video(format: .init(width: image.width, height: image.height, frames: 4), rate: 8) {
-                image
-            }
+            CommonFormat.Video(
+                format: .init(width: image.width, height: image.height, frames: 4), rate: 8,
+                framing: SceneView(of: image, in: images[0]))
         }
         return CommonFormat.reductions(of: videos)
     }
@@ -89,6 +89,17 @@ struct CommonFormatTests {
             #expect(reduction.result.width <= reduction.window.width)
             #expect(reduction.result.height <= reduction.window.height)
         }
+    }
+
+    @Test(arguments: [false, true]) func aSqueezedAndACroppedVideoOfOneSizeShareTheCrop(isReversed: Bool) {
+        let pair = [
+            Self.image(of: Part(), width: 96, height: 72),
+            Self.image(of: Part(height: 64), width: 96, height: 72),
+        ]
+        let images = isReversed ? pair.reversed() : pair
+        let reduced = zip(images, Self.reductions(of: images)).map { $0.reduced(by: $1) }
+        #expect(reduced[0].height == 48)
+        #expect(reduced[0].meanAbsoluteDifference(to: reduced[1]) < 4)
     }
 
     @Test func aCropAtOneSideIsFound() {

@@ -16,7 +16,9 @@ struct PipelineTests {
         let isFused = true
 
         func open() {}
-        func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph { throw CancellationError() }
+        func prepare(_ graph: Graph, precision: Precision) throws -> any PreparedGraph {
+            throw CancellationError()
+        }
     }
 
     private static func gpu(gibibytes: Int = 24) -> Compute {
@@ -82,7 +84,8 @@ struct PipelineTests {
         })
         let outcome = try Compute.$current.withValue(Self.gpu()) {
             try Runner(
-                bench.plan(), store: bench.open(), videoRoot: bench.folder + "/videos", environment: environment
+                bench.plan(), store: bench.open(), videoRoot: bench.folder + "/videos",
+                environment: environment
             ).run()
         }
         #expect(outcome.isComplete)

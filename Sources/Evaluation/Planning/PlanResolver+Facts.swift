@@ -7,7 +7,9 @@ import Media
 
 // Adds the caveats about the scores that are known before the first video.
 extension PlanResolver {
-    func addFacts(to plan: inout RunPlan, _ sources: RunSources, _ clips: PlannedClips) throws {
+    func addFacts(
+        to plan: inout RunPlan, _ sources: RunSources, _ samples: [SampleRecord], _ clips: PlannedClips
+    ) throws {
         let variants = clips.variants.variants
         let altered = try alterations(of: sources.testSet, about: sources.samples)
         let caution = (sources.testSet as? DatasetTestSet)?.caution
@@ -20,6 +22,11 @@ extension PlanResolver {
         for (position, variant) in variants.enumerated() { misnamed[position] = variant.wrongStarts?.samples }
         plan.findings.wrongStarts = misnamed.keys.sorted().unlessEmpty
         plan.findings.misnamedSamples = misnamed.unlessEmpty
+        // The common protocol undoes the framing.
+        if clips.frames.frames.common == nil {
+            let survey = try SqueezeSurvey(clips.frames, variants, samples, in: sources.testSet)
+            plan.findings.squeezingVariants = survey.variantIndices.unlessEmpty
+        }
         try addStorage(to: &plan, clips.frames)
         try addOriginals(to: &plan, clips.frames, listed: sources.finished.all.map(\.found))
 

@@ -2,19 +2,8 @@ import Analysis
 import Benchmarks
 import Foundation
 import Generators
+import Hashing
 import Media
-
-/// The properties of a video that a conversion such as `consisti2v-256` does not equalise. The first 16 frames at two rates
-/// span different times, and a lossless copy keeps the traces of a compression.
-package struct OriginalFormat: Sendable, Hashable, Codable {
-    /// The rate that the file or its manifest states.
-    package var rate: Double?
-    package var frames: Int?
-    /// The compression, as `PixelEncoding` describes it.
-    package var compression: String
-
-    private enum CodingKeys: String, CodingKey { case rate, frames, compression }
-}
 
 // Records the format of each model's videos, as far as it is known before the first one is generated.
 extension PlanResolver {
@@ -27,8 +16,8 @@ extension PlanResolver {
             let variantIndex = video.address.variantIndex
             storage[variantIndex] =
                 try PixelStorage(nameOf: path)
-                ?? reader.fact("storage", of: path) {
-                    PixelStorage(try MediaDecoder().head(of: path).properties)
+                ?? reader.fact("pixel storage", of: path) {
+                    try MediaDecoder().head(of: path).properties.compression.storage
                 }
         }
         plan.findings.pixelStorage = storage.unlessEmpty
@@ -44,20 +33,30 @@ extension PlanResolver {
         var reader = VideoHeader.Reader(planner.makeDecoder)
         var originals: [String: OriginalFormat] = [:]
         for video in planner.videos {
-            guard let path = video.original, let header = try reader.headerWithLength(of: path) else {
-                continue
-            }
-            let compression = try reader.fact("compression", of: path) { () -> String in
-                if let factor = RateFactor.of(path) { return PixelEncoding.text(ofRateFactor: factor) }
-                let storage =
-                    try PixelStorage(nameOf: path) ?? PixelStorage(MediaDecoder().head(of: path).properties)
-                return storage.rawValue
-            }
-            guard let compression else { continue }
-            originals[video.address.key] = OriginalFormat(
-                rate: statedRates[path] ?? header.rate, frames: header.frames, compression: compression)
+            guard let conversion = video.conversion, let path = conversion.original else { continue }
+            var format = try conversion.originalFormat ?? Self.formatOfOriginal(of: conversion, &reader)
+            format.rate = statedRates[path] ?? format.rate
+            originals[video.address.key] = format
         }
         plan.findings.originals = originals.unlessEmpty
+    }
+
+    /// Reads an original whose format `import` has not recorded. The results folder remembers it, also if the file goes.
+    private static func formatOfOriginal(
+        of conversion: ImportedModel.Video, _ reader: inout VideoHeader.Reader
+    )
+        throws -> OriginalFormat
+    {
+        guard let path = conversion.original, let content = conversion.originalSHA256 else { return .unknown }
+        let format = try? FileDigests.current.fact(
+            FileStamp(path: "\(content)?original format", text: content)
+        ) {
+            guard (try? FileHash.of(path)) == content,
+                let format = try reader.fact("format", of: path, read: { try OriginalFormat(of: path) })
+            else { throw MediaError.missing(path: path) }
+            return format
+        }
+        return format ?? .unknown
     }
 
     /// Warns of comparisons that will get no verdict because the videos' formats differ, before days are spent on generating.
@@ -104,12 +103,12 @@ extension PlanResolver {
                 format.values[.length] = header.frames.map(String.init)
                 format.values[.rate] = (selection?.rate ?? header.rate).map(ScoreConditions.text(ofRate:))
             }
-            let rateFactor =
-                first?.path.map(RateFactor.of) ?? Double(plan.encoding.trimmingPrefix("h264-crf"))
+            let found = try first?.path.flatMap { path in
+                try reader.fact("codec", of: path) { try Compression.of(path) }
+            }
             format.values[.compression] =
-                original?.compression
-                ?? plan.compression(
-                    ofVariant: position, file: first?.path, rateFactor: rateFactor)
+                original?.compression ?? found?.text
+                ?? plan.compression(ofVariant: position, file: first?.path)
             formats[variant.id] = format
         }
         return Doubt.foreseen(
@@ -129,11 +128,6 @@ extension PixelStorage {
         default: return nil
         }
     }
-
-    init(_ properties: MediaProperties) {
-        let isYUV = properties.pixelFormat.hasPrefix("yuv") || ["mjpeg", "webp"].contains(properties.codec)
-        self = isYUV ? .compressed : .lossless
-    }
 }
 
 extension RunPlan {
@@ -144,13 +138,18 @@ extension RunPlan {
 
     package var encodesLosslessly: Bool { [VideoEncoding.ffv1, .pngFolder].map(\.label).contains(encoding) }
 
-    /// How a model's videos keep their pixels, in the words of `PixelEncoding`; nil if that is unknown.
+    /// How a model's videos keep their pixels, as far as the plan tells, in the words of `Compression.text`.
     ///
     /// - Parameter file: one of its videos. A script may return files of its own, which are kept as they are.
-    package func compression(ofVariant position: Int, file: String?, rateFactor: Double?) -> String? {
-        if let rateFactor { return PixelEncoding.text(ofRateFactor: rateFactor) }
-        let ofGenerated = encodesLosslessly ? PixelStorage.lossless : .compressed
-        let usual = variants[position].kind == .generated ? ofGenerated : findings.pixelStorage?[position]
-        return (file.flatMap(PixelStorage.init(nameOf:)) ?? usual)?.rawValue
+    package func compression(ofVariant position: Int, file: String?) -> String? {
+        let byName = file.flatMap(PixelStorage.init(nameOf:))
+        guard variants[position].kind == .generated else {
+            return (byName ?? findings.pixelStorage?[position])?.rawValue
+        }
+        let usual = encodesLosslessly ? PixelStorage.lossless : .compressed
+        guard byName ?? usual == .compressed, let factor = Double(encoding.trimmingPrefix("h264-crf")) else {
+            return (byName ?? usual).rawValue
+        }
+        return Compression(rateFactor: factor).text
     }
 }

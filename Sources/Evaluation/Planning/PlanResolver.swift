@@ -134,7 +134,7 @@ public struct PlanResolver: Sendable {
         let matching = (clips.pairs?.notes ?? []).map(Note.routine)
         for note in sources.selection.notes + matching + sources.matching.warnings { plan.files?.note(note) }
         if let summary = sources.matchSummary { plan.files?.replaceExplanations(with: summary) }
-        try addFacts(to: &plan, sources, clips)
+        try addFacts(to: &plan, sources, samples, clips)
         plan.findings.notes += sources.notes + clips.variants.notes
         plan.findings.hasRecordedFactors = true
 

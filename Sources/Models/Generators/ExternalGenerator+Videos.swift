@@ -208,7 +208,12 @@ extension ExternalGenerator {
         }
 
         let ofFile = isKept ? reader.properties.frameRate?.value : nil
-        let stated = ofFile ?? delivered.receipt.framesPerSecond ?? description.fps
+        let found = ofFile ?? delivered.receipt.framesPerSecond
+        if knowsFrameRate, let wanted = description.fps, let found, FrameSelection.areDifferent(wanted, found)
+        {
+            throw wrong(String(format: "%.4g fps", wanted), String(format: "%.4g", found))
+        }
+        let stated = found ?? description.fps
         var video = GeneratedVideo(frames: frames, framesPerSecond: stated ?? Self.assumedRate)
         if isKept { video.file = .init(path: path, frames: reader.frameCount, width: width, height: height) }
         if let assumption = range?.assumption { video.assumptions.append(assumption) }

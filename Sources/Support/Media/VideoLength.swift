@@ -8,7 +8,9 @@ extension VideoReader {
     /// - Parameter limit: decoding stops here, so a longer video may get this length.
     package static func length(of path: String, upTo limit: Int) throws -> Int {
         let media = MediaPath(path)
-        if let index = try PacketIndex.of(media.file), index.arePacketsFrames {
+        if let index = try PacketIndex.of(media.file), index.arePacketsFrames,
+            !index.holdsFrames || media.moment != nil
+        {
             guard let moment = media.moment else { return index.packets }
             // Decoding says why a moment has no frames.
             if let count = try index.length(of: moment, in: media.file), count > 0 { return count }

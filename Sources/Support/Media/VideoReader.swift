@@ -7,7 +7,7 @@ import Hashing
 /// video in a NumPy array. The type is determined by the content, not by the extension.
 ///
 /// Frames are decoded one at a time and not kept. They come in presentation order and are rotated as the container
-/// specifies. Videos with a variable frame rate give each frame once, with its time.
+/// specifies. The frame rate follows from their times, and a frame that is held for several steps is repeated.
 public final class VideoReader: FrameSource {
     public let path: String
     let source: any FrameSource
@@ -23,8 +23,20 @@ public final class VideoReader: FrameSource {
 
     fileprivate convenience init(path: String, _ pace: DecodingPace) throws {
         SHA256.keep(MediaPath(path).file)
-        try self.init(path: path, source: Self.open(path, pace))
+        let media = MediaPath(path)
+        var source = try Self.open(media.wholeVideo, media.moment == nil ? pace : .careful)
+        var cadence = try Cadence.of(source, at: media.file)
+        if let moment = media.moment {
+            // Tables count the stored frames of a film, as other programs do.
+            cadence = cadence?.withoutHolds(stated: source.properties.frameRate)
+            source = MomentSource(moment, of: source, at: media.wholeVideo)
+        }
+        if let cadence { source = CadencedSource(source, cadence) }
+        try self.init(path: path, source: source)
     }
+
+    /// nil if the header's rate is right and no frame is held.
+    package var cadence: Cadence? { (source as? CadencedSource)?.cadence }
 
     private init(path: String, source: any FrameSource) throws {
         self.path = path
@@ -67,9 +79,6 @@ public final class VideoReader: FrameSource {
 
     private static func open(_ path: String, _ pace: DecodingPace) throws -> any FrameSource {
         let media = MediaPath(path)
-        if let moment = media.moment {
-            return MomentSource(moment, of: try open(media.wholeVideo, .careful), at: media.wholeVideo)
-        }
         let signature = try FileSignature(path: media.file)
         try checkDeclaredSize(of: path, signature)
         switch signature {
@@ -130,7 +139,7 @@ public struct MediaProperties: Sendable, Hashable {
     public var width: Int
     /// Height of the frames after rotation.
     public var height: Int
-    /// Frame rate, averaged if it varies; nil for images, folders of images and arrays.
+    /// Frame rate, from the times of the frames; nil for images, folders of images and arrays.
     public var frameRate: FrameRate?
     /// Number of frames according to the container. Some files declare more frames than can be decoded.
     public var declaredFrames: Int?
@@ -143,8 +152,8 @@ public struct MediaProperties: Sendable, Hashable {
     public var rotation = 0
     /// Properties that affect scores but are not visible, such as HDR colours. Complete after the last frame.
     package var traits: [FileTrait] = []
-    /// The `RateFactor` that the encoder has stated; known after the first frame.
-    package var rateFactor: Double?
+    /// Its rate control is known after the first frame, and its bits after the last.
+    package var compression = Compression(.lossless, codec: "")
 
     /// The same in words.
     public var notes: [String] {
@@ -160,9 +169,13 @@ public struct MediaProperties: Sendable, Hashable {
         return (1...Double(Limits.frames)).contains(frames) ? Int(frames) : nil
     }
 
-    /// The note for animations whose frames are shown for different times. Some programs store equal neighbours like that.
-    package static let heldFrames =
+    /// The note for animations whose frames are shown for slightly different times.
+    package static let unevenFrames =
         "some frames of the animation are shown longer than others; each counts once"
+
+    /// The note for files that store equal neighbours as one frame.
+    package static let heldFrames =
+        "some frames are held; each counts as often as it is shown at the video's rate"
 
     /// The note for videos whose frames are stored narrower or wider than they are shown.
     package static let oblongPixels =

@@ -123,3 +123,13 @@ package struct VideoFile: Sendable, Hashable, Codable {
         self.traits = traits
     }
 }
+
+extension VideoFile {
+    /// The record with the rate and length that the times of its frames give. A stored one may have its header's.
+    package func corrected(by timing: FrameSelection.Timing?) -> VideoFile {
+        var file = self
+        file.framesPerSecond = timing?.rate ?? framesPerSecond
+        file.frames = timing?.frames ?? frames
+        return file
+    }
+}

@@ -16,6 +16,8 @@ private struct Footage {
         var bars = 0
         /// The brightness of each frame is off by up to so many levels.
         var flicker = 0.0
+        /// The brightness alternates by so many levels.
+        var pulse = 0.0
         var encoding = VideoEncoding.ffv1
         /// The rate that the files state, if that is not the true one.
         var label: Double?
@@ -28,7 +30,9 @@ private struct Footage {
     private static func frame(of scene: Int, number: Int, _ format: Format) -> RGBImage {
         let time = Double(number) / format.rate
         let phase = Double(scene)
-        let error = format.flicker * sin(Double(number * number) * 1.7 + Double(number))
+        let error =
+            format.flicker * sin(Double(number * number) * 1.7 + Double(number)) + format.pulse
+            * Double(number % 2)
         let bar = [UInt8](repeating: 0, count: 3 * format.side * format.bars)
         let centres = (0..<format.side).map { (Double($0) + 0.5) / Double(format.side) }
         let across = centres.map { 45 * sin(($0 + time / 8) * (7 + phase) + 2 * phase) }
@@ -314,6 +318,56 @@ struct ExcusedFormatTests {
         try footage.write("b", .init(label: 24))
         #expect(try footage.results(score).outcome() == withheld)
         #expect(try footage.results("\(score) --fps 8").outcome() == "b")
+    }
+
+    @Test func theAdviceForAFalseLabelGivesTheTrueAnswer() throws {
+        let footage = try Footage()
+        try footage.write("a", .init())
+        try footage.write("b", .init(label: 16))
+        let advice = try footage.project.run(score.components(separatedBy: " ")).output.firstMatch(
+            of: #/--fps\s+(\S+)/#)
+        #expect(try footage.results("\(score) --fps \(#require(advice).1)").outcome() == "equivalent")
+    }
+
+    @Test func flickerThatIsDroppedWinsNothing() throws {
+        let footage = try Footage()
+        try footage.write("a", .init(rate: 24, flicker: 6))
+        try footage.write("b", .init(rate: 16, pulse: 25))
+        #expect(try footage.results("\(score) --protocol common").outcome() == withheld)
+        #expect(try footage.results("\(score) --protocol common --allow thinning").outcome() == "b")
+    }
+
+    @Test func anImportKeepsTheRateOfOriginalsThatAreGone() throws {
+        let footage = try Footage()
+        try footage.writeScript(declaring: "")
+        try footage.write("slow", .init(seconds: 2))
+        try footage.write("fast", .init(rate: 24, seconds: 2, flicker: 1))
+        for name in ["slow", "fast"] {
+            try footage.project.run(
+                ["import", name, name, "--suite", "set", "--protocol", "consisti2v-256", "--out", "models"])
+            try FileManager.default.removeItem(atPath: footage.project.path(name))
+        }
+        let sweep = "sweep set --model models/systems/slow.json,models/systems/fast.json --metrics flicker"
+        #expect(try footage.results(sweep).outcome() == withheld)
+
+        // As an earlier version has written them.
+        for name in ["slow", "fast"] {
+            let path = footage.project.path("models/systems/\(name).json")
+            let text = try String(contentsOfFile: path, encoding: .utf8)
+            try text.replacing("original_format", with: "unread").write(
+                toFile: path, atomically: true, encoding: .utf8)
+        }
+        #expect(try footage.results("\(sweep) --out older").outcome() == withheld)
+    }
+
+    @Test func aVideoAtAnotherRateThanTheDeclaredOneFails() throws {
+        let footage = try Footage()
+        try footage.write("made", .init(rate: 24))
+        try footage.writeScript(declaring: "fps=8")
+        let sweep = ["sweep", "set", "--model", "model.py", "--metrics", "flicker", "--limit", "1"]
+        #expect(try Tool.run(sweep, in: footage.project.path("")).status != 0)
+        try footage.writeScript(declaring: "fps=24")
+        try footage.project.run(sweep)
     }
 
     @Test(arguments: [(10.0, "b"), (30.0, withheld)])

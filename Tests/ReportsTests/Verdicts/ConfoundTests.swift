@@ -312,7 +312,9 @@ struct ConfoundTests {
         (ConditionDifference.Kind.size, "448×256", "446×250", false), (.size, "256×256", "224×224", true),
         (.length, "49", "48", false), (.length, "16", "8", true), (.rate, "29.97", "30", false),
         (.bars, "40", "44", false), (.bars, "40", "45", true), (.compression, "CRF 18", "CRF 23", false),
-        (.compression, "CRF 18", "CRF 35", true), (.compression, "compressed", "CRF 35", false),
+        (.compression, "CRF 18", "CRF 35", true), (.compression, "compressed", "CRF 35", true),
+        (.compression, "CRF 18", "H.264 CRF 23", false), (.compression, "H.264 CRF 18", "VP9", true),
+        (.compression, "HEVC CRF 20", "HEVC CRF 23", true),
     ])
     func smallDifferencesInFormatAreIgnored(
         kind: ConditionDifference.Kind, old: String, new: String, isWithheld: Bool

@@ -16,16 +16,23 @@ struct ScoreColumn {
     var videos: [ReportContent.StoredVideo] = []
 
     /// A value that is equal for two columns that were scored in the same way.
-    var allConditions: some Hashable {
+    ///
+    /// - Parameter countsBits: whether bits per pixel tell columns apart, as they do among videos of different codecs.
+    func allConditions(countsBits: Bool) -> some Hashable {
         struct Entry: Hashable {
             var sample: String?
             var conditions: ScoreConditions
         }
+        func entry(_ sample: String, _ conditions: ScoreConditions) -> Entry {
+            var entry = Entry(sample: sample, conditions: conditions)
+            if !countsBits { entry.conditions.bitsPerPixel = nil }
+            return entry
+        }
         guard scores.isEmpty else {
-            return Set(scores.map { Entry(sample: $0.video.sample, conditions: $0.conditions) })
+            return Set(scores.map { entry($0.video.sample, $0.conditions) })
         }
         let ofSet = set.map { [Entry(conditions: $0.conditions)] } ?? []
-        return Set(ofSet + videos.map { Entry(sample: $0.sample, conditions: $0.format) })
+        return Set(ofSet + videos.map { entry($0.sample, $0.format) })
     }
 }
 

@@ -90,6 +90,10 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
     package var baselineValue: String
     /// How many pairs of videos differ; nil if the difference is one of the whole columns.
     package var videos: Int?
+    /// For compression: the model's bits per pixel over the baseline's, if both are known. Result files do not have it.
+    var ratioOfBits: Double?
+    /// For the frame rate: whether the videos have equal numbers of frames, so that only their labels may differ.
+    var hasEqualLengths = false
 
     private enum CodingKeys: String, CodingKey { case kind, value, baselineValue, videos }
 
@@ -99,7 +103,15 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
     }
 
     var reversed: ConditionDifference {
-        ConditionDifference(kind: kind, value: baselineValue, baselineValue: value, videos: videos)
+        var other = self
+        other.value = baselineValue
+        other.baselineValue = value
+        other.ratioOfBits = ratioOfBits.map { 1 / $0 }
+        return other
+    }
+
+    var concernsUnknownRate: Bool {
+        kind == .rate && [value, baselineValue].contains(where: ScoreConditions.isUnknownRate)
     }
 
     /// The numbers in `value`. A frame size has two.
@@ -137,32 +149,4 @@ extension ConditionDifference.Kind: Hashable, Comparable, Codable {
     }
 
     package func encode(to encoder: any Encoder) throws { try rawValue.encode(to: encoder) }
-}
-
-/// Describes and compares the compression of videos. A value is a `PixelStorage`, or text such as `CRF 23` if the rate factor
-/// is known.
-package enum PixelEncoding {
-    /// H.264 files whose constant rate factors are at least so far apart count as differently compressed.
-    private static let notableGap = 10.0
-
-    package static func text(ofRateFactor factor: Double) -> String { "CRF \(NumberFormat.short(factor))" }
-
-    static func areDifferent(_ text: String, _ other: String) -> Bool {
-        let factors = [text, other].flatMap(ConditionDifference.numbers)
-        guard factors.count < 2 else { return abs(factors[0] - factors[1]) >= notableGap }
-        return storage(of: text) != storage(of: other)
-    }
-
-    /// Returns a number that is higher the more a file's encoding loses of its pixels.
-    static func loss(_ text: String) -> Double {
-        switch storage(of: text) {
-        case .lossless: -1
-        case .compressed: ConditionDifference.numbers(in: text).first ?? 0
-        case .palette: .infinity
-        }
-    }
-
-    private static func storage(of text: String) -> PixelStorage {
-        PixelStorage(rawValue: text) ?? .compressed
-    }
 }

@@ -107,9 +107,10 @@ extension ConditionDifference {
             return excess > 0 ? .model : .baseline
         }
         switch kind {
+        case .rate where concernsUnknownRate: return nil
         case .rate, .defect: return side { $0.numbers.first ?? 0 }
         case .length, .size: return side { -$0.numbers.reduce(1, *) }
-        case .compression: return side { PixelEncoding.loss($0.value) }
+        case .compression: return PixelEncoding.moreCompressed(in: self)
         case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .resampling,
             .parts:
             return nil

@@ -26,7 +26,7 @@ extension ConditionDifference {
         case .version, .weights, .frames, .crop, .images, .prompts, .labels, .reference, .cut, .parts:
             return .distorts
         case .defect(let defect): return defect.effect(on: metric)
-        case .rate: return effectOfRate(on: reading)
+        case .rate: return Self.effectOfRate(on: reading)
         case .size: return effectOfSize(on: reading)
         case .length: return effectOfLength(on: reading)
         case .compression: return effectOfCompression(on: reading)
@@ -34,7 +34,7 @@ extension ConditionDifference {
         }
     }
 
-    private func effectOfRate(on reading: MetricReading) -> Effect {
+    static func effectOfRate(on reading: MetricReading) -> Effect {
         switch reading {
         case .pixelChange, .consistency, .inputImage: .flatters
         // Optical flow thins the frames to about 8 a second, but many models write an arbitrary rate into their files.

@@ -71,8 +71,10 @@ final class ConfoundSearch: Sendable {
 
     private func representatives(in metric: MetricInfo) -> [String: String] {
         representatives.remembered(metric.id) {
+            let compressions = Set(
+                content.storedVideos.values.joined().map { $0.format.values[.compression] })
             let groups = content.variants.filter(\.competes).map(\.id).grouped {
-                column($0, metric).allConditions
+                column($0, metric).allConditions(countsBits: compressions.count > 1)
             }
             return Dictionary(uniqueKeysWithValues: groups.flatMap { group in group.map { ($0, group[0]) } })
         }

@@ -48,7 +48,7 @@ package struct Doubt: Sendable, Hashable {
         values = [difference.value, difference.baselineValue]
         remedy =
             switch kind {
-            case _ where kind.isFormat: "score the models together with --protocol common"
+            case _ where kind.isFormat: Self.remedy(forFormat: difference, of: suspect, other: other)
             case .frames where values.contains(where: { $0.contains(FrameReduction.option) }):
                 "score the same models with the same options in both experiments, because the common format depends on all of them"
             case .defect: found?.remedy
@@ -62,6 +62,18 @@ package struct Doubt: Sendable, Hashable {
             }
     }
 
+    static let commonProtocolRemedy = "score the models together with --protocol common"
+
+    private static func remedy(forFormat difference: ConditionDifference, of suspect: Variant, other: Variant)
+        -> String
+    {
+        if difference.concernsUnknownRate { return "import the original videos again" }
+        guard difference.hasEqualLengths else { return commonProtocolRemedy }
+        let option = ShellWords(["--fps", "\(suspect.model ?? suspect.id)=\(difference.baselineValue)"]).text
+        return "add \(option) if the videos move at one speed and only their labels differ, or "
+            + "\(commonProtocolRemedy) if both rates are true"
+    }
+
     private static func remedy(
         forCompression difference: ConditionDifference, of suspect: Variant, other: Variant
     )
@@ -70,14 +82,15 @@ package struct Doubt: Sendable, Hashable {
         // Generated videos can be stored like finished ones.
         let finished = suspect.isGenerated ? difference.reversed : difference
         if suspect.isGenerated != other.isGenerated {
-            if let factor = finished.numbers.first {
+            if let factor = PixelEncoding.rateFactor(in: finished.value) {
                 return "store the generated videos alike with --crf \(NumberFormat.short(factor))"
             }
             if finished.value == PixelStorage.lossless.rawValue {
                 return "store the generated videos alike with --lossless"
             }
         }
-        return "save all videos in the same way, or accept the difference with --allow compression"
+        return
+            "export all videos again from their original frames in the same way, or accept the difference with --allow compression"
     }
 }
 

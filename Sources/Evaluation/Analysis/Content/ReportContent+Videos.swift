@@ -8,13 +8,16 @@ extension ReportContent {
         var contents: String
         /// Its length, frame size, frame rate, compression and bars, as far as they are known.
         package var format: ScoreConditions
-        /// This and the following five properties come from the inspection of the pixels. The types in `KnownDefects.swift`
+        /// This and the following seven properties come from the inspection of the pixels. The types in `KnownDefects.swift`
         /// read them.
         package var isMostlyBlank = false
         package var repeatsFrames = false
         /// The percentage of the area that letterbox bars cover. It is zero if they are thin, or if the input image has them
         /// too.
         package var percentOfOwnBars = 0
+        /// By how many margins of temporal flickering the frames that `--protocol common` keeps are better than all frames.
+        package var hiddenFlicker = 0.0
+        package var isSqueezed = false
         /// Whether an option has chosen a part of its frames.
         package var isCropped = false
         /// Whether it starts from the image of another sample.

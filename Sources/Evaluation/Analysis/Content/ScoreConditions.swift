@@ -4,7 +4,7 @@ package struct ScoreConditions: Sendable, Hashable {
     /// The frame rate that a file states, which an option may have replaced.
     package struct RateLabel: Sendable, Hashable {
         private var rate: Double
-        private var frames: Int
+        fileprivate var frames: Int
         /// Frames of the file per scored frame.
         private var step: Double
 
@@ -35,6 +35,8 @@ package struct ScoreConditions: Sendable, Hashable {
     package var label: RateLabel?
     /// The mean distance between the scored frames in their file, if they are so unevenly spaced that the metric notices it.
     package var unevenStep: Double?
+    /// The median over the variant's lossy files.
+    package var bitsPerPixel: Double?
     /// The options that chose other frames or pixels than the usual ones, as the user would type them.
     package var frameOptions: [String] = []
     /// The parts of the model that has generated the video, if they are known.
@@ -51,6 +53,13 @@ package struct ScoreConditions: Sendable, Hashable {
         NumberFormat.short((rate * 100).rounded() / 100)
     }
 
+    /// The value of a frame rate that can no longer be read. It names the variant, so that it equals no other's.
+    package static func unknownRate(of variantID: String) -> String { unknownPrefix + variantID }
+
+    static func isUnknownRate(_ value: String) -> Bool { value.hasPrefix(unknownPrefix) }
+
+    private static let unknownPrefix = "unknown in "
+
     /// Whether two scores of one video were computed from the same frames and inputs, as far as both are known.
     package func agrees(with other: ScoreConditions) -> Bool {
         // These differ for one video only if two versions of the program have looked for them.
@@ -66,7 +75,12 @@ package struct ScoreConditions: Sendable, Hashable {
             guard let value = values[kind], let otherValue = other.values[kind], value != otherValue else {
                 return nil
             }
-            return ConditionDifference(kind: kind, value: value, baselineValue: otherValue)
+            var difference = ConditionDifference(kind: kind, value: value, baselineValue: otherValue)
+            if kind == .compression, let bitsPerPixel, let otherBits = other.bitsPerPixel {
+                difference.ratioOfBits = bitsPerPixel / otherBits
+            }
+            difference.hasEqualLengths = kind == .rate && label != nil && label?.frames == other.label?.frames
+            return difference
         }
     }
 
@@ -109,6 +123,7 @@ package struct ScoreConditions: Sendable, Hashable {
                 return values[.crop] == other.values[.crop]
                     && !zip(numbers, otherNumbers).allSatisfy(Self.areNearSides)
             case .length: return zip(numbers, otherNumbers).contains { !Self.areNearLengths($0, $1) }
+            case .rate where difference.concernsUnknownRate: return true
             case .rate: return zip(numbers, otherNumbers).contains { FrameSelection.areDifferent($0, $1) }
             case .bars:
                 return zip(numbers, otherNumbers).contains { abs($0 - $1) >= Double(FrameCrop.notableBars) }

@@ -18,7 +18,7 @@ package struct DefectSurvey: Sendable {
     private let seeds: Deferred<[String: [String: Set<UInt64?>]]>
 
     /// Two videos with the same defect differ if its extents are so many percentage points apart.
-    private static let notableGap = 25
+    static let notableGap = 25
 
     init(_ content: ReportContent) {
         seeds = Deferred { Self.seeds(in: content) }

@@ -15,8 +15,12 @@ extension ConditionDifference.Kind {
     package static let frozen = Self.defect(FrozenFrames())
     package static let copies = Self.defect(ReferenceCopies())
     package static let names = Self.defect(MisnamedVideos())
+    package static let framing = Self.defect(SqueezedPicture())
+    package static let thinning = Self.defect(HiddenFlicker())
 
-    package static let knownDefects: [Self] = [bars, panels, repeats, blank, frozen, copies, names]
+    package static let knownDefects: [Self] = [
+        bars, panels, repeats, blank, frozen, copies, names, framing, thinning,
+    ]
 }
 
 /// The frames have letterbox bars. Bars that the input image has too are not the model's fault, and do not count.
@@ -175,6 +179,42 @@ private struct MisnamedVideos: Defect {
 
     func remedy(for videos: [InspectedVideo], of variant: Variant, among total: Int) -> String? {
         "correct the names or the manifest"
+    }
+}
+
+/// The video shows all of an input image of another shape, and so more of the scene than a rival that crops it.
+private struct SqueezedPicture: Defect {
+    let id = "framing"
+    let title = "a squeezed picture"
+    // It is no fault of the model.
+    let mention = DefectMention.never
+
+    func extent(in video: InspectedVideo) -> Int { video.file?.isSqueezed == true ? 100 : 0 }
+
+    func effect(on metric: MetricInfo) -> ConditionDifference.Effect {
+        // Whether the further parts of the scene are calmer than its centre depends on the scene.
+        metric.reading == .content ? .none : .distorts
+    }
+
+    func remedy(for videos: [InspectedVideo], of variant: Variant, among total: Int) -> String? {
+        Doubt.commonProtocolRemedy
+    }
+}
+
+/// The frames that `--protocol common` keeps flicker less than all frames of the video, by more than the margin.
+private struct HiddenFlicker: Defect {
+    let id = "thinning"
+    let title = "flicker that the common protocol has dropped"
+    let mention = DefectMention.ifCommon
+
+    /// Two videos differ in the defect if one hides a margin more than the other.
+    func extent(in video: InspectedVideo) -> Int {
+        guard let margins = video.file?.hiddenFlicker, margins > 1 else { return 0 }
+        return Int(Double(DefectSurvey.notableGap) * margins)
+    }
+
+    func effect(on metric: MetricInfo) -> ConditionDifference.Effect {
+        ConditionDifference.effectOfRate(on: metric.reading) == .none ? .none : .flatters
     }
 }
 

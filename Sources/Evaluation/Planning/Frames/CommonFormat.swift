@@ -1,4 +1,3 @@
-import Benchmarks
 import Media
 
 /// Finds the frame rate, length and picture area that all videos of one sample share, for `--protocol common`.
@@ -9,16 +8,14 @@ package enum CommonFormat {
     package struct Video {
         var format: FrameReduction.Format
         var rate: Double
-        /// Reads the first frame, or returns nil if that fails. It is called only if the videos differ in aspect ratio.
-        var firstFrame: () -> RGBImage?
+        /// The part of the sample's scene that it shows.
+        var framing: SceneView
 
-        package init(format: FrameReduction.Format, rate: Double, firstFrame: @escaping () -> RGBImage?) {
+        package init(format: FrameReduction.Format, rate: Double, framing: SceneView) {
             self.format = format
             self.rate = rate
-            self.firstFrame = firstFrame
+            self.framing = framing
         }
-
-        fileprivate var size: ReferenceWindow.Size { .init(width: format.width, height: format.height) }
     }
 
     /// Videos whose sides differ by no more pixels are cropped instead of scaled. The edges of bars are no more exact than that.
@@ -95,26 +92,9 @@ extension CommonFormat {
 
 // Chooses the common picture area.
 extension CommonFormat {
-    /// The part of a scene that a video shows. The sample's first video shows 0…1 along both axes.
-    private struct Extent {
-        var width = 1.0
-        var height = 1.0
-        /// From 0 (it shares the left and upper border with the first video) to 1 (it shares the opposite ones).
-        var position = 0.5
-
-        var left: Double { (1 - width) * position }
-        var top: Double { (1 - height) * position }
-    }
-
-    /// The aspect ratios (width over height) of usual input images.
-    private static let usualShapes: [Double] = [9.0 / 16, 2.0 / 3, 3.0 / 4, 1, 4.0 / 3, 3.0 / 2, 16.0 / 9]
-
     /// The part of each video that the others show too.
     private static func sharedAreas(of videos: [Video]) -> [FrameCrop.Window] {
-        let first = videos[0]
-        let hasOneShape = !videos.contains { $0.size.hasOtherShape(than: first.size) }
-        let firstImage = hasOneShape ? nil : first.firstFrame().map { GreyImage($0) }
-        let extents = videos.map { extent(of: $0, beside: first, firstImage) }
+        let extents = videos.map(\.framing)
         let columns = sharedLines(of: videos.map(\.format.width), extents, start: \.left, length: \.width)
         let rows = sharedLines(of: videos.map(\.format.height), extents, start: \.top, length: \.height)
         return zip(columns, rows).map { columns, rows in
@@ -125,10 +105,10 @@ extension CommonFormat {
 
     /// Along one axis, the pixels of each video that lie in all extents. Videos that share none are left whole.
     private static func sharedLines(
-        of sides: [Int], _ extents: [Extent], start: (Extent) -> Double, length: (Extent) -> Double
+        of sides: [Int], _ extents: [SceneView], start: (SceneView) -> Double, length: (SceneView) -> Double
     ) -> [Range<Int>] {
-        let from = extents.map(start).reduce(0, max)
-        let to = extents.map { start($0) + length($0) }.reduce(1, min)
+        let from = extents.map(start).reduce(-.infinity, max)
+        let to = extents.map { start($0) + length($0) }.reduce(.infinity, min)
         guard from < to else { return sides.map { 0..<$0 } }
         return zip(sides, extents).map { side, extent in
             let pixelsPerUnit = Double(side) / length(extent)
@@ -136,51 +116,5 @@ extension CommonFormat {
             let first = min(side - count, Int(((from - start(extent)) * pixelsPerUnit).rounded()))
             return first..<first + count
         }
-    }
-
-    /// Estimates which part of the scene a video shows. A narrower video may lack the sides of the scene, show more of its top
-    /// and bottom, or be squeezed. Comparing the first frames decides between these.
-    private static func extent(of video: Video, beside first: Video, _ firstImage: GreyImage?) -> Extent {
-        guard video.size.hasOtherShape(than: first.size) else { return Extent() }
-        let candidates = possibleExtents(of: video, beside: first)
-        guard let firstImage, let frame = video.firstFrame() else { return candidates[0] }
-
-        let image = GreyImage(frame)
-        var best = candidates[0]
-        var leastDistance = ImagePattern.unrelatedDistance
-        for extent in candidates {
-            let videoPattern = image.pattern(
-                width: min(1, 1 / extent.width), height: min(1, 1 / extent.height), at: extent.position)
-            let firstPattern = firstImage.pattern(
-                width: min(1, extent.width), height: min(1, extent.height), at: extent.position)
-            // Models crop the centre, so another position has to fit much better.
-            let isCentral = extent.position == 0.5
-            let distance = videoPattern.distance(toNearestOf: [firstPattern]) * (isCentral ? 1 : 2)
-            if distance < leastDistance {
-                best = extent
-                leastDistance = distance
-            }
-        }
-        return best
-    }
-
-    /// Lists the extents that are possible if both videos are crops of one image, or if both show all of it. The first one is
-    /// assumed without evidence: both videos show the centre and the full height.
-    private static func possibleExtents(of video: Video, beside first: Video) -> [Extent] {
-        let shape = Double(video.format.width) / Double(video.format.height)
-        let firstShape = Double(first.format.width) / Double(first.format.height)
-        func extent(inImageOfShape image: Double, at position: Double = 0.5) -> Extent {
-            let width = min(1, shape / image) / min(1, firstShape / image)
-            let height = min(1, image / shape) / min(1, image / firstShape)
-            return Extent(width: width, height: height, position: position)
-        }
-        let narrower = min(shape, firstShape)
-        let wider = max(shape, firstShape)
-        let imageShapes = [wider, narrower] + usualShapes.filter { $0 > narrower && $0 < wider }
-        let central = imageShapes.map { extent(inImageOfShape: $0) }
-        let atBorders = [wider, narrower].flatMap {
-            [extent(inImageOfShape: $0, at: 0), extent(inImageOfShape: $0, at: 1)]
-        }
-        return central + [Extent()] + atBorders
     }
 }

@@ -32,7 +32,10 @@ struct CommonProtocol {
     private struct Member {
         var address: PlannedFrames.Address
         var picture: FrameCrop.Window?
-        var video: CommonFormat.Video
+        var format: FrameReduction.Format
+        var rate: Double
+        /// Without its bars.
+        var firstFrame: FramedPicture
     }
 
     private let planner: FramePlanner
@@ -40,7 +43,8 @@ struct CommonProtocol {
     private let sources: RunSources
     private let configuration: RunConfiguration
     private var reader: VideoHeader.Reader
-    /// The videos that take part, by sample id.
+    private var reductionsOfVariants: [Int: [FrameReduction]] = [:]
+    /// The videos that take part and have no reduction yet, by sample id.
     private var members: [String: [Member]] = [:]
 
     /// Plans the reductions. This decodes each video once; later commands find the measurements in the database.
@@ -67,10 +71,29 @@ struct CommonProtocol {
                 try addStoredVideos(ofVariant: index, samples, host)
             }
         }
-        for ofSample in members.values {
-            for (member, reduction) in zip(ofSample, CommonFormat.reductions(of: ofSample.map(\.video))) {
-                videos[member.address.key] = CommonVideo(picture: member.picture, reduction: reduction)
-            }
+        let recordsByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
+        for id in members.keys.sorted() {
+            // Decoded first frames are released with their sample.
+            guard let ofSample = members.removeValue(forKey: id) else { continue }
+            reduce(
+                ofSample, input: recordsByID[id].flatMap { planner.inputPicture(of: $0, in: sources.testSet) }
+            )
+        }
+    }
+
+    /// Plans the reductions of one sample's videos.
+    private mutating func reduce(_ members: [Member], input: FramedPicture?) {
+        let frames = members.map(\.firstFrame)
+        let scene = FramedPicture.scene(of: frames, input: input)
+        let areAlike = Set(frames.map(\.id)).count == 1
+        let formats = members.map { member in
+            CommonFormat.Video(
+                format: member.format, rate: member.rate,
+                framing: areAlike ? .whole : member.firstFrame.framing(in: scene))
+        }
+        for (member, reduction) in zip(members, CommonFormat.reductions(of: formats)) {
+            videos[member.address.key] = CommonVideo(picture: member.picture, reduction: reduction)
+            reductionsOfVariants[member.address.variantIndex, default: []].append(reduction)
         }
     }
 
@@ -147,7 +170,8 @@ extension CommonProtocol {
         let selection = planner.frames.selection(of: address)
         let crop = selection.crop
         guard let rate = selection.rate ?? fileRate else { return }
-        let inspection = try reader.fact("picture within \(crop?.description ?? "all")", of: path) {
+        let inspection = try reader.fact("frames and picture within \(crop?.description ?? "all")", of: path)
+        {
             try Self.inspect(path, within: crop)
         }
         // A central crop would cut through the panels, so that nobody would notice them any more.
@@ -155,11 +179,11 @@ extension CommonProtocol {
 
         let area = inspection.findings.insideBars ?? inspection.area
         let format = FrameReduction.Format(width: area.width, height: area.height, frames: inspection.frames)
-        let video = CommonFormat.Video(format: format, rate: rate) {
-            try? VideoReader(path: path).next()?.cropped(to: .window(area), of: path)
-        }
+        guard let firstFrame = planner.firstFrame(of: path, within: area) else { return }
         members[address.sample, default: []].append(
-            Member(address: address, picture: inspection.findings.insideBars, video: video))
+            Member(
+                address: address, picture: inspection.findings.insideBars, format: format, rate: rate,
+                firstFrame: firstFrame))
     }
 
     private static func inspect(_ path: String, within crop: FrameCrop?) throws -> Inspection {
@@ -207,17 +231,18 @@ extension CommonProtocol {
                     of: .init(width: image.width, height: image.height), in: size, fit: fit)
             }
             let area = picture ?? whole
-            // The closure supplies the first frame, for which the fitted input image stands in.
-            let video = CommonFormat.Video(
-                format: .init(width: area.width, height: area.height, frames: format.frames),
-                rate: selection.rate ?? format.framesPerSecond
-            ) {
-                try? fit.frame(read(sample), size: size).cropped(to: .window(area), of: sample.id)
-            }
+            // The fitted input image stands in for the first frame.
+            let firstFrame = FramedPicture(
+                id: "\(record.imageHash ?? sample.id) \(fit.rawValue) to \(size), \(area)",
+                size: .init(width: area.width, height: area.height)
+            ) { try fit.frame(read(sample), size: size).cropped(to: .window(area), of: sample.id) }
             for seed in seeds(ofVariant: index) {
                 let address = PlannedFrames.Address(variantIndex: index, sample: sample.id, seed: seed)
                 members[sample.id, default: []].append(
-                    Member(address: address, picture: picture, video: video))
+                    Member(
+                        address: address, picture: picture,
+                        format: .init(width: area.width, height: area.height, frames: format.frames),
+                        rate: selection.rate ?? format.framesPerSecond, firstFrame: firstFrame))
             }
         }
     }
@@ -257,7 +282,7 @@ extension CommonProtocol {
         guard let largestLoss else { return .changingAll(summary, brief: summary) }
 
         let brief =
-            "\(summary); of all videos of a model, it dropped up to \(largestLoss), which can hide flicker"
+            "\(summary); of all videos of a model, it dropped up to \(largestLoss)"
         let details = losses.compactMap { loss in
             Self.text(percentOfFrames: loss.percentOfFrames, percentOfPixels: loss.percentOfPixels).map {
                 "\(loss.model): \($0)"
@@ -283,8 +308,7 @@ extension CommonProtocol {
 
     /// Returns the percentages of a variant's frames and pixels that are dropped. Bars do not count as its pixels.
     private func loss(ofVariant index: Int) -> Loss? {
-        let ownMembers = members.values.joined().filter { $0.address.variantIndex == index }
-        let reductions = ownMembers.compactMap { videos[$0.address.key]?.reduction }
+        let reductions = reductionsOfVariants[index] ?? []
         guard variants[index].variant.kind != .reference, !reductions.isEmpty else { return nil }
         func percent(of amount: (FrameReduction.Format) -> Int) -> Int {
             let before = reductions.map { amount($0.source) }.reduce(0, +)

@@ -33,13 +33,15 @@ package struct FrameOptionEffects {
         }
     }
 
-    /// The notes for the report. Options that change the same metrics share a note. An option that changes none gets no note,
-    /// because it may still have answered a `ClipQuestion` or decided a verdict.
+    /// The notes for the report. Options that change the same metrics share a note. One that changes none is named too,
+    /// because the page shows it in the command.
     package var notes: [Note] {
-        let effective = uses.filter { !$0.metrics.isEmpty }.grouped { [$0.variants, $0.metrics] }
-        return effective.map { usesOfNote -> Note in
+        uses.grouped { [$0.variants, $0.metrics] }.map { usesOfNote -> Note in
             let use = usesOfNote[0]
             let words = usesOfNote.map(\.words).joined(separator: " ")
+            guard !use.metrics.isEmpty else {
+                return .routine("frames\(owners(of: use)) were selected with \(words) for no metric here")
+            }
             let changesAll = use.metrics.count == plan.metrics.count
             let scope = changesAll ? "all metrics" : use.metrics.joined(separator: ", ")
             return .changing(

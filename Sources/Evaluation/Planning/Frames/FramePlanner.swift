@@ -18,8 +18,8 @@ struct FramePlanner: Sendable {
         var variant: Variant
         /// The path of the file, or nil for a video that is yet to be generated.
         var path: String?
-        /// The file that a protocol has converted to `path`; nil if there is none, or if it has changed since.
-        var original: String?
+        /// The record of the conversion, if a protocol has made `path`.
+        var conversion: ImportedModel.Video?
         /// The expected format of a video that is yet to be generated.
         var expected: VideoHeader?
         var modelStride: Double?
@@ -61,6 +61,7 @@ struct FramePlanner: Sendable {
             Self.videos(of: $1, at: $0, samples: ids, variants.settings)
         }
         try check(configuration, plannedVariants.map(\.variant), testSet)
+        try takeTimings()
         let readsOwnRates = needsRatesOfTestSetVideos(sources, plannedVariants)
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
@@ -153,14 +154,11 @@ struct FramePlanner: Sendable {
         }
         let name = variant.generator?.settings[Variant.nameSetting] ?? Variant.unnamed
         return files.readable(of: samples).map { video in
-            let original = video.original.flatMap {
-                (try? FileHash.of($0)) == video.originalSHA256 ? $0 : nil
-            }
-            return Video(
+            Video(
                 address: .init(variantIndex: position, sample: video.sample, seed: video.index),
                 key: PlannedVideoKey(sample: video.sample, variantID: name, seed: video.index),
                 variant: variant,
-                path: video.file, original: original)
+                path: video.file, conversion: video.original == nil ? nil : video)
         }
     }
 
@@ -188,6 +186,15 @@ struct FramePlanner: Sendable {
                 expected: "no value, because the test set “\(testSet.id)” prepares its own reference videos",
                 found: text, advice: "Use it together with --reference.")
         }
+    }
+
+    private mutating func takeTimings() throws {
+        var reader = VideoHeader.Reader(makeDecoder)
+        var timings: [String: FrameSelection.Timing] = [:]
+        _ = try PlanningProgress.map(videos.filter { $0.path != nil }, "measuring video") { video in
+            timings[video.address.key] = try video.path.flatMap { try reader.timing(of: $0) }
+        }
+        frames.timings = timings.unlessEmpty
     }
 
     /// Records the frame rates in a manifest's column `fps`. A rate that equals the file's own is ignored, so no key changes.

@@ -7,6 +7,7 @@ import Metrics
 package struct FrameView: Sendable, Equatable {
     private var rate: Double?
     private var crop: FrameCrop?
+    private var timing: FrameSelection.Timing?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
     /// The reduction of `--protocol common`, which is applied after the crop.
@@ -24,6 +25,7 @@ package struct FrameView: Sendable, Equatable {
     package init(ofVideo selection: FrameSelection) {
         rate = selection.rate
         crop = selection.crop
+        timing = selection.timing
         reduction = selection.reduction
     }
 
@@ -46,6 +48,7 @@ package struct FrameView: Sendable, Equatable {
     /// - Parameter hash: identifies the file's frames.
     package func content(_ hash: String) -> String {
         var changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
+        if let held = timing?.id { changes += " \(held)" }
         if let reduction { changes += " \(reduction.id)" }
         return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
     }
@@ -57,7 +60,8 @@ package struct FrameView: Sendable, Equatable {
             result.width = window.width
             result.height = window.height
         }
-        result.framesPerSecond = (rate ?? file.framesPerSecond) / (thinning?.step ?? 1)
+        result.frames = timing?.frames ?? file.frames
+        result.framesPerSecond = (rate ?? timing?.rate ?? file.framesPerSecond) / (thinning?.step ?? 1)
         if thinning != nil { result.frames = file.frames.map { (0..<$0).count(where: takes) } }
         if let reduction {
             result.width = reduction.result.width

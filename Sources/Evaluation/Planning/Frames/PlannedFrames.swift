@@ -17,9 +17,11 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     var inputPictures: [String: FrameCrop.Window]?
     /// The change that `--protocol common` makes to each video, by `Address.key`. It is nil without that protocol.
     package var common: [String: CommonVideo]?
+    /// The finished videos whose header is wrong about their rate or hides pauses, by `Address.key`; nil without any.
+    var timings: [String: FrameSelection.Timing]?
 
     private enum CodingKeys: String, CodingKey {
-        case variants = "systems", shared, rates, referenceRates, inputPictures, common
+        case variants = "systems", shared, rates, referenceRates, inputPictures, common, timings
     }
 
     /// One video of a plan.
@@ -34,7 +36,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
 
     var isDefault: Bool {
         shared.isDefault && variants.allSatisfy(\.isDefault) && rates.isEmpty && referenceRates.isEmpty
-            && common == nil
+            && common == nil && timings == nil
     }
 
     package var removesBars: Bool { variants.contains { $0.crop == .auto } }
@@ -49,6 +51,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     func selection(of video: Address) -> FrameSelection {
         var selection = variants[video.variantIndex]
         selection.rate = selection.rate ?? rates[video.key]
+        selection.timing = timings?[video.key]
         if selection.crop == .auto, inputPictures?[video.sample] != nil { selection.crop = nil }
         if let common = common?[video.key] {
             if let picture = common.picture { selection.crop = .window(picture) }

@@ -29,13 +29,20 @@ package struct VideoHeader: Sendable, Hashable, Codable {
         /// Returns the size and rate, without the length. Returns nil for an unreadable file, whose error is reported when it
         /// is scored.
         mutating func header(of path: String) throws -> VideoHeader? {
-            var header = try fact("header", of: path) {
+            try fact("size and rate", of: path) {
                 let found = try MediaDecoder().head(of: path).properties
                 return VideoHeader(width: found.width, height: found.height, rate: found.frameRate?.value)
             }
-            // Earlier versions stored the number that the container declares.
-            header?.frames = nil
-            return header
+        }
+
+        /// Returns what the times of the frames say; nil if the file's header agrees, or if it cannot be read.
+        mutating func timing(of path: String) throws -> FrameSelection.Timing? {
+            guard MediaPath(path).canStateFrameRate,
+                let found = try fact("cadence", of: path, read: { try VideoReader(path: path).cadence }),
+                let cadence = found
+            else { return nil }
+            return FrameSelection.Timing(
+                rate: cadence.rate.value, frames: cadence.shortestHold == nil ? nil : try length(of: path))
         }
 
         /// Returns the header with the number of frames.
@@ -49,7 +56,7 @@ package struct VideoHeader: Sendable, Hashable, Codable {
 
         /// The number of frames that a video shows; nil if it is damaged.
         mutating func length(of path: String, exactUpTo limit: Int = .max) throws -> Int? {
-            try fact(limit == .max ? "shown frames" : "shown frames up to \(limit)", of: path) {
+            try fact(limit == .max ? "length" : "length up to \(limit)", of: path) {
                 try VideoReader.length(of: path, upTo: limit)
             }
         }

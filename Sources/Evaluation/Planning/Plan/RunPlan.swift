@@ -1,5 +1,6 @@
 import Analysis
 import Benchmarks
+import Media
 import Metrics
 import Tensor
 @_exported import Records
@@ -89,6 +90,8 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var wrongStarts: [Int]?
         /// The samples of those videos, by the same positions.
         package var misnamedSamples: [Int: [String]]?
+        /// Positions of the variants that squeeze their input images; see `SqueezeSurvey`.
+        package var squeezingVariants: [Int]?
         /// How finished videos keep their pixels, by the position of their variant.
         package var pixelStorage: [Int: PixelStorage]?
         /// The formats of videos before a protocol converted them, by `PlannedFrames.Address.key`.
@@ -104,7 +107,7 @@ public struct RunPlan: Sendable, Hashable, Codable {
 
         private enum CodingKeys: String, CodingKey {
             case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage, originals,
-                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics
+                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics, squeezingVariants
         }
 
         /// The facts that change the meaning of scores.

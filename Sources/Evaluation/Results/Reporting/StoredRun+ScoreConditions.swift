@@ -1,7 +1,9 @@
 import Analysis
 import Hashing
 import Media
+import Metrics
 import Planning
+import Statistics
 import Store
 import StoredWork
 
@@ -93,24 +95,6 @@ extension StoredRun {
         return cuts.isEmpty ? files : SHA256.hex(of: ([files] + cuts).joined(separator: "\n").utf8)
     }
 
-    /// Reads the rate factor (CRF) from one file of each variant whose findings lack it, by the position of the variant.
-    ///
-    /// Videos may have been scored before rate factors were recorded. A model writes all its videos alike, so one file is
-    /// enough.
-    func readRateFactors() -> [Int: Double] {
-        var factors: [Int: Double] = [:]
-        for videos in runVideos.filter({ $0.file != nil }).grouped(by: \.variantIndex) {
-            let first = videos[0]
-            guard let file = first.file, findings(of: first)?.rateFactor == nil,
-                plan.compression(ofVariant: first.variantIndex, file: file.path, rateFactor: nil)
-                    == PixelStorage.compressed.rawValue
-            else { continue }
-            let path = store.absolute(file.path)
-            if (try? FileHash.of(path)) == file.sha256 { factors[first.variantIndex] = RateFactor.of(path) }
-        }
-        return factors
-    }
-
     /// The number, size, bars, rate and compression of the frames that metrics read.
     private func format(of video: RunVideo, _ selection: FrameSelection) -> ScoreConditions {
         guard let file = video.file else { return ScoreConditions() }
@@ -134,16 +118,15 @@ extension StoredRun {
 
         // A converted video still has the pace and the compression of its original.
         let original = plan.original(of: asPlanned(video))
-        conditions.values[.compression] =
-            original?.compression
-            ?? plan.compression(
-                ofVariant: video.variantIndex, file: file.path,
-                rateFactor: findings(of: video)?.rateFactor ?? rateFactors[video.variantIndex])
+        conditions.values[.compression] = compression(of: video)
+        conditions.bitsPerPixel = compressions[video.variantIndex]?.bitsPerPixel
 
         let step = reduction?.step ?? 1
         let ownRate = original == nil ? labelledRate(of: video, file) : original?.rate
         if let rate = frameSelection(of: video).rate ?? ownRate {
             conditions.values[.rate] = ScoreConditions.text(ofRate: rate / step)
+        } else if original == .unknown {
+            conditions.values[.rate] = ScoreConditions.unknownRate(of: plan.variants[video.variantIndex].id)
         }
         conditions.label = ownRate.map {
             ScoreConditions.RateLabel(rate: $0, frames: original?.frames ?? file.frames, step: step)
@@ -166,7 +149,9 @@ extension StoredRun {
 
     /// The descriptions of the video files, by the id of their variant.
     var storedVideos: [String: [ReportContent.StoredVideo]] {
-        runVideos.reduce(into: [:]) { videos, runVideo in
+        let flickering = TemporalFlickering().descriptor.info
+        let flickerMargin = flickering.automaticMargin.width(baseline: flickering.scale) / flickering.scale
+        return runVideos.reduce(into: [:]) { videos, runVideo in
             guard let file = runVideo.file else { return }
             let selection = frameSelection(of: runVideo)
             // Two models may be the panels of one file.
@@ -183,6 +168,8 @@ extension StoredRun {
             video.repeatsFrames = findings?.repeatsFrames == true
             video.panel = findings?.panel?.description
             video.percentOfOwnBars = percentOfOwnBars(in: runVideo)
+            video.hiddenFlicker = (findings?.hiddenFlicker ?? 0) / flickerMargin
+            video.isSqueezed = plan.findings.squeezingVariants?.contains(runVideo.variantIndex) == true
             video.isCropped = selection.crop != nil
             let misnamed = plan.findings.misnamedSamples?[runVideo.variantIndex] ?? []
             video.isMisnamed = misnamed.contains(ownNames[runVideo.sample] ?? runVideo.sample)
@@ -268,6 +255,7 @@ extension FrameSelection {
         selection.crop = nil
         selection.referenceCrop = nil
         selection.referenceFit = nil
+        selection.timing = nil
         if offset == 0 { selection.offset = nil }
         if lastConditioningFrames == 0 { selection.lastConditioningFrames = nil }
         if conditioningFrames == 1, selection.offset == nil { selection.conditioningFrames = nil }

@@ -52,8 +52,8 @@ package struct StoredRun {
     let pictureFindings: [String: PictureFindings]
     /// The SHA-256 of each file that was inspected, whether or not anything was found.
     let inspectedFiles: Set<String>
-    /// The rate factor (CRF, the strength of compression) of videos whose findings have none, by the position of the variant.
-    private(set) var rateFactors: [Int: Double] = [:]
+    /// By the position of the variant.
+    private(set) var compressions: [Int: VariantCompression] = [:]
 
     /// The reference clips. It is nil unless a metric of the run has read clips of the samples' own videos.
     private(set) var referenceClips: ClipTable?
@@ -101,7 +101,7 @@ package struct StoredRun {
         referenceOfScores = reference
         applyScoredFrameRates()
         videosWithAssumedRate = Set(runVideos.filter(hasAssumedRate).map(\.id))
-        rateFactors = readRateFactors()
+        compressions = readCompressions()
         try findReferenceClips()
         showInputsOfEarlierColumns()
     }
@@ -109,7 +109,9 @@ package struct StoredRun {
     /// Gives each video the frame rate that it was scored with, so that previews and studies play it at that rate.
     private mutating func applyScoredFrameRates() {
         for index in runVideos.indices {
-            if let rate = plan.frameSelection(of: runVideos[index]).rate {
+            let selection = plan.frameSelection(of: runVideos[index])
+            runVideos[index].file = runVideos[index].file?.corrected(by: selection.timing)
+            if let rate = selection.rate {
                 replacedRates[runVideos[index].id] = runVideos[index].file?.framesPerSecond
                 runVideos[index].file?.framesPerSecond = rate
             } else if runVideos[index].file?.framesPerSecond == 0 {

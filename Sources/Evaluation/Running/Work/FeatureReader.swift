@@ -203,6 +203,7 @@ package struct FeatureReader {
         let shown = Set(expectedFrames.map(ShownFrames.indices) ?? [])
         var frames = 0
         var inspector = PictureInspector(framesPerSecond: result.metadata.framesPerSecond)
+        var flicker = view.reduction?.dropsFrames == true ? HiddenFlicker() : nil
         while case let images = try batches.next(), let first = images.first {
             // The first frame gives the true size, and lets the reference clip follow the crop of `--protocol common`.
             if frames == 0 {
@@ -217,6 +218,13 @@ package struct FeatureReader {
                 result.shown[index] = RGBImage(width: image.width, height: image.height, pixels: image.pixels)
             }
             let scoredFrames = try view.frames(images, from: frames, of: path)
+            if flicker != nil {
+                var kept = scoredFrames[...]
+                for (index, image) in zip(frames..., images) {
+                    let scored = view.takes(index) ? kept.popFirst() : nil
+                    flicker?.add(try scored ?? view.picture(of: image, in: path), isKept: scored != nil)
+                }
+            }
             frames += images.count
             guard !scoredFrames.isEmpty else { continue }
             if metadata.areImages != true { for image in scoredFrames { inspector.add(image) } }
@@ -227,7 +235,8 @@ package struct FeatureReader {
         result.file.frames = frames
         result.findings = view.findings(of: inspector, in: result.file)
         result.findings.croppedTo = view.foundPicture
-        result.findings.rateFactor = source.properties.rateFactor
+        if MediaPath(path).canStateFrameRate { result.findings.compression = source.properties.compression }
+        result.findings.hiddenFlicker = flicker?.gain
         if metadata.areImages != true { result.inspector = inspector }
         result.decodeSeconds = seconds
         result.traits = source.properties.traits

@@ -18,7 +18,7 @@ extension VideoScorer {
         var missing: [RunVideo] = []
         for video in try run.videos() {
             guard let file = video.file, !file.traits.contains(.setOfImages),
-                let key = inspectionKey(of: video), !inspected.contains(key)
+                let key = inspectionKey(of: video), try !inspected.contains(key) || lacksHiddenFlicker(video)
             else { continue }
             if (try? FileHash.of(run.resolved.path(of: video, in: store))) == file.sha256 {
                 missing.append(video)
@@ -35,7 +35,9 @@ extension VideoScorer {
         let steps = VideoPipeline.Steps<RunVideo, InspectionKey>(
             contents: { [$0.file?.sha256] },
             remaining: { video in
-                try inspectionKey(of: video).flatMap { try store.isInspected($0) ? nil : $0 }
+                try inspectionKey(of: video).flatMap {
+                    try store.isInspected($0) && !lacksHiddenFlicker(video) ? nil : $0
+                }
             },
             commit: inspect,
             fail: { video, _, reason in
@@ -45,6 +47,12 @@ extension VideoScorer {
                 }
             })
         try pipeline.process(missing, as: .score, done: 0, total: missing.count, waits: true, steps)
+    }
+
+    private func lacksHiddenFlicker(_ video: RunVideo) throws -> Bool {
+        let view = run.resolved.plan.view(of: video)
+        guard view.reduction?.dropsFrames == true, let file = video.file else { return false }
+        return try StoredFindings(store: run.store).picture(view.content(file.sha256))?.hiddenFlicker == nil
     }
 
     /// Stores what a pass has noticed in a video. Its events are stored both with and without the input image, so that a

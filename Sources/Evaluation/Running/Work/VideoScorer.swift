@@ -153,8 +153,10 @@ package struct VideoScorer {
         _ runVideo: RunVideo, _ metrics: [any Metric], at path: String, content: String, since begin: Double
     ) throws -> ScoredVideo {
         let sample = run.inputs.sample(of: runVideo)
-        let file = try file(at: path, content, recorded: runVideo.file)
         let video = run.inputs.scored(runVideo, at: path, content: content)
+        var file = try file(at: path, content, recorded: runVideo.file)
+        // A record with the rate or length of the header is made anew.
+        if file?.corrected(by: video.frames.timing) != file { file = nil }
         let cached = try cachedScores(metrics, of: video, runVideo, at: path)
         let uncached = metrics.map(\.descriptor).filter { cached[$0.id] == nil }
 
@@ -193,9 +195,9 @@ package struct VideoScorer {
         }
 
         let fresh = features.fresh
-        // An imported video gets its file record when it is first read.
+        // An imported video gets its file record when it is first read, or read at another rate than before.
         var newFile: VideoFile?
-        if runVideo.file == nil {
+        if runVideo.file == nil || file == nil {
             let form = pass.file
             newFile = VideoFile(
                 sha256: content, path: store.recorded(path), frames: form.frames ?? 0, width: form.width,

@@ -17,12 +17,15 @@ package struct ImportedModel: Sendable, Hashable, Codable {
         /// Path of the imported file, if it was converted.
         package var original: String?
         package var originalSHA256: String?
+        /// nil also if an earlier version has imported it.
+        package var originalFormat: OriginalFormat?
         /// The rate that its manifest states.
         package var framesPerSecond: Double?
 
         enum CodingKeys: String, CodingKey {
             case sample, index, file, sha256, original
             case originalSHA256 = "original_sha256"
+            case originalFormat = "original_format"
             case framesPerSecond = "fps"
         }
 

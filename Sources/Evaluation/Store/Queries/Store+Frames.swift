@@ -36,7 +36,7 @@ extension FrameSelection {
     /// The reduction to fewer frames comes first, because the views read the number of frames from the start of the text. The
     /// hash of the input image is included because the events depend on that image.
     fileprivate func storedCrop(image: String?) -> String {
-        let area = [reduction?.id, crop?.description].compactMap(\.self).joined(separator: " of ")
+        let area = [reduction?.id, timing?.id, crop?.description].compactMap(\.self).joined(separator: " of ")
         return area + (image.map { " from image \($0)" } ?? "")
     }
 }

@@ -34,7 +34,9 @@ package struct StoredFindings {
         }
     }
 
-    func picture(_ content: String) throws -> PictureFindings? { try read(PictureFindings.key(of: content)) }
+    package func picture(_ content: String) throws -> PictureFindings? {
+        try read(PictureFindings.key(of: content))
+    }
 
     /// Returns the findings of all videos and input images, by content hash.
     package func pictures() throws -> [String: PictureFindings] {

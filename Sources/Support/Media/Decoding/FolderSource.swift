@@ -135,6 +135,7 @@ final class FolderSource: FrameSource {
         var properties = MediaProperties(
             width: opened.width, height: opened.height, declaredFrames: names.count, codec: opened.codec,
             pixelFormat: opened.pixelFormat)
+        properties.compression = Compression(opened.compression.storage, codec: opened.codec)
         if !others.isEmpty {
             properties.traits.append("pictures other than the numbered frames were ignored")
         }

@@ -5,13 +5,14 @@ import Foundation
 /// A JPEG image, decoded by libjpeg-turbo with its accurate integer DCT and smooth chroma upsampling, which is
 /// what Pillow shows. EXIF orientation is not applied: the reference metric code reads images without it.
 final class JPEGSource: FrameSource {
-    let properties: MediaProperties
+    private(set) var properties: MediaProperties
     private var image: RGBImage?
 
     init(path: String) throws {
         let decoded = try FileBytes.all(of: path).withUnsafeBytes { try Self.decode($0, path: path) }
         properties = MediaProperties(
             width: decoded.width, height: decoded.height, declaredFrames: 1, codec: "mjpeg")
+        properties.compression = Compression(.compressed, codec: properties.codec)
         image = decoded
     }
 
@@ -50,6 +51,7 @@ final class WebPSource: FrameSource {
     private let bytes: NSData
     private let decoder: OpaquePointer
     private let frames: Int
+    let times: Cadence.Times
     private var index = 0
     /// A frame's time is that at which it ends.
     private var milliseconds: Int32 = 0
@@ -62,7 +64,14 @@ final class WebPSource: FrameSource {
             throw MediaError.truncated(path: path, framesRead: 0, reason: reason)
         }
         var data = WebPData(bytes: bytes.bytes.assumingMemoryBound(to: UInt8.self), size: bytes.length)
-        let duration = try Self.duration(&data, path: path)
+        let blocks = try Self.blocks(&data, path: path)
+        var starts: [Double] = []
+        var duration = 0
+        for block in blocks {
+            starts.append(Double(duration) / 1000)
+            duration += block.milliseconds
+        }
+        times = Cadence.Times(starts: starts, end: Double(duration) / 1000, tick: 0.001)
         var options = WebPAnimDecoderOptions()
         var info = WebPAnimInfo()
         guard WebPAnimDecoderOptionsInit(&options) != 0, let decoder = WebPAnimDecoderNew(&data, &options)
@@ -76,12 +85,18 @@ final class WebPSource: FrameSource {
             width: Int(info.canvas_width), height: Int(info.canvas_height),
             frameRate: duration > frames / 100 ? FrameRate(Double(frames) * 1000 / Double(duration)) : nil,
             declaredFrames: frames, duration: Double(duration) / 1000, codec: "webp", pixelFormat: "rgba")
+        properties.compression = Compression(
+            blocks.allSatisfy(\.isLossless) ? .lossless : .compressed, codec: "webp")
+        properties.compression.bitsPerPixel =
+            Double(8 * bytes.length) / Double(max(1, frames * properties.width * properties.height))
     }
 
     deinit { WebPAnimDecoderDelete(decoder) }
 
-    /// Milliseconds of all frames, from the blocks of the file.
-    private static func duration(_ data: inout WebPData, path: String) throws -> Int {
+    /// The stored frames.
+    private static func blocks(_ data: inout WebPData, path: String) throws -> [(
+        milliseconds: Int, isLossless: Bool
+    )] {
         guard let file = WebPDemux(&data) else {
             throw MediaError.notMedia(path: path, found: "a damaged WebP animation")
         }
@@ -90,13 +105,17 @@ final class WebPSource: FrameSource {
             Int(WebPDemuxGetI(file, WEBP_FF_CANVAS_WIDTH)), Int(WebPDemuxGetI(file, WEBP_FF_CANVAS_HEIGHT))
         )
         try MediaError.checkSize(width: width, height: height, path: path)
-        var (frame, total) = (WebPIterator(), 0)
+        var frame = WebPIterator()
         defer { WebPDemuxReleaseIterator(&frame) }
         guard WebPDemuxGetFrame(file, 1, &frame) != 0 else {
             throw MediaError.noFrames(path: path, found: "a WebP animation without frames")
         }
-        repeat { total += Int(frame.duration) } while WebPDemuxNextFrame(&frame) != 0
-        return total
+        var blocks: [(milliseconds: Int, isLossless: Bool)] = []
+        repeat {
+            let chunk = UnsafeBufferPointer(start: frame.fragment.bytes, count: frame.fragment.size)
+            blocks.append((Int(frame.duration), chunk.starts(with: "VP8L".utf8)))
+        } while WebPDemuxNextFrame(&frame) != 0
+        return blocks
     }
 
     func nextFrame() throws -> VideoFrame? {

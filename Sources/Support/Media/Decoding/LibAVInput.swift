@@ -126,13 +126,19 @@ final class LibAVInput {
         if container == "png_pipe" { return videos.first }
         guard container.hasPrefix("mov"), videos.count == 1 else { return nil }
         let (video, parameters) = (videos[0].pointee, videos[0].pointee.codecpar.pointee)
-        let (rate, mean) = (video.r_frame_rate, video.avg_frame_rate)
         let isDescribed =
             parameters.codec_id == AV_CODEC_ID_H264 && parameters.video_delay > 0 && video.nb_frames > 1
             && video.duration > 0
-            && rate.num > 0 && (rate.num, rate.den) == (mean.num, mean.den)
+            && hasProvenRate(video)
             && (1...MediaError.pixelLimit).contains(Int(parameters.width) * Int(parameters.height))
         return isDescribed ? videos[0] : nil
+    }
+
+    /// Whether the head of an MP4 file, which lists the times of all frames, has a mean rate that equals their grid.
+    func hasProvenRate(_ video: AVStream) -> Bool {
+        let (rate, mean) = (video.r_frame_rate, video.avg_frame_rate)
+        return container.hasPrefix("mov") && video.nb_frames > 0 && rate.num > 0
+            && (rate.num, rate.den) == (mean.num, mean.den)
     }
 
     private func probedStream() throws -> UnsafeMutablePointer<AVStream> {
@@ -207,6 +213,23 @@ final class LibAVInput {
             || (properties & AV_CODEC_PROP_LOSSLESS != 0 && properties & AV_CODEC_PROP_LOSSY == 0)
     }
 
+    /// As far as the head of the file tells.
+    var compression: Compression {
+        let parameters = stream.pointee.codecpar.pointee
+        let properties = libav.avcodec_descriptor_get(parameters.codec_id)?.pointee.props ?? 0
+        let isLossless = properties & AV_CODEC_PROP_LOSSLESS != 0 && properties & AV_CODEC_PROP_LOSSY == 0
+        // WebP's lossless frames are the ones in RGB.
+        let isLosslessWebP =
+            parameters.codec_id == AV_CODEC_ID_WEBP && parameters.format == AV_PIX_FMT_ARGB.rawValue
+        var storage = isLossless || isLosslessWebP ? PixelStorage.lossless : .compressed
+        if parameters.codec_id == AV_CODEC_ID_GIF { storage = .palette }
+        var compression = Compression(storage, codec: LibAV.name(parameters.codec_id))
+        if let header = parameters.extradata {
+            compression.takeSettings(from: Data(bytes: header, count: Int(parameters.extradata_size)))
+        }
+        return compression
+    }
+
     /// - Parameter first: the first frame, where it takes the place of the probe.
     func properties(orientation: Orientation, first: AVFrame? = nil) -> MediaProperties {
         let parameters = stream.pointee.codecpar.pointee
@@ -216,6 +239,7 @@ final class LibAVInput {
             height: orientation.isTransposed ? width : height, codec: LibAV.name(parameters.codec_id),
             pixelFormat: LibAV.name(AVPixelFormat(first?.format ?? parameters.format)),
             rotation: orientation.degrees)
+        properties.compression = compression
         if container.hasSuffix("_pipe") {
             properties.declaredFrames = 1
             return properties

@@ -22,7 +22,10 @@ package final class LibAVSource: FrameSource {
     private var packetEnd: Int64 = 0
     /// The sum of the packets' durations, in the container's unit of time.
     private var ticks: Int64 = 0
-    private var rateFactor: Double?
+    private var compression: Compression
+    /// The packets that the decoder has got.
+    private var packets = 0
+    private var packetBytes = 0
 
     /// When the last frame of an animation disappears, in seconds.
     private var animationEnd: Double { input.seconds(ticks) }
@@ -30,11 +33,14 @@ package final class LibAVSource: FrameSource {
     /// How stored frames are turned for display.
     var orientation: Orientation { converter.orientation }
 
+    var hasProvenRate: Bool { input.hasProvenRate(input.stream.pointee) }
+
     package var isHasty: Bool { input.isHasty }
 
     package init(path: String, _ pace: DecodingPace = .hasty) throws {
         self.path = path
         input = try LibAVInput(path: path, pace)
+        compression = input.compression
         messagesMeanDamage = input.isIntraOnlyOrLossless
         converter = FrameConverter(path: path, orientation: try Orientation(of: input.stream, path: path))
         properties = input.properties(orientation: converter.orientation)
@@ -105,6 +111,8 @@ package final class LibAVSource: FrameSource {
         let delivered = framesRead
         (input, framesRead) = (try input.again(), 0)
         ticks = 0
+        packets = 0
+        packetBytes = 0
         while framesRead < delivered {
             guard try decode() else { throw truncated("the file changed while it was read") }
             framesRead += 1
@@ -145,7 +153,9 @@ package final class LibAVSource: FrameSource {
         let image = try converter.image(from: frame, index: framesRead)
         // What was probed gives way to what was decoded.
         (properties.width, properties.height) = (image.width, image.height)
-        properties.rateFactor = rateFactor
+        compression.bitsPerPixel =
+            Double(8 * packetBytes) / Double(max(1, packets) * image.width * image.height)
+        properties.compression = compression
         return VideoFrame(image: image, seconds: secondsOfFrame())
     }
 
@@ -176,9 +186,11 @@ package final class LibAVSource: FrameSource {
             guard packet.pointee.flags & AV_PKT_FLAG_CORRUPT == 0 else {
                 throw truncated(LibAV.message ?? "the next packet is incomplete")
             }
-            if packetEnd == 0, properties.codec == "h264", let bytes = packet.pointee.data {
-                rateFactor = RateFactor.stated(in: Data(bytes: bytes, count: Int(packet.pointee.size)))
+            if packets == 0, ["h264", "hevc"].contains(properties.codec), let bytes = packet.pointee.data {
+                compression.takeSettings(from: Data(bytes: bytes, count: Int(packet.pointee.size)))
             }
+            packets += 1
+            packetBytes += Int(packet.pointee.size)
             packetEnd = packet.pointee.pos + Int64(packet.pointee.size)
             ticks &+= packet.pointee.duration
             let sent = libav.avcodec_send_packet(input.decoder, packet)
@@ -311,7 +323,7 @@ struct HiddenTraits {
         if hasOblongPixels { traits.append(.other(MediaProperties.oblongPixels)) }
         if isInterlaced { traits.append(.other(MediaProperties.interlaced)) }
         if longest > 1.2 * shortest + 2 * tick {
-            traits.append(isAnimation ? .other(MediaProperties.heldFrames) : .variableFrameRate)
+            traits.append(isAnimation ? .other(MediaProperties.unevenFrames) : .variableFrameRate)
         }
         if isTransparent {
             traits.append(isGIF ? .whiteTransparency : .droppedTransparency)

@@ -19,6 +19,8 @@ struct PacketIndex: Codable {
     private(set) var packets = 0
     /// Whether each of them is one frame. Otherwise, only decoding can count the frames.
     private(set) var arePacketsFrames = false
+    /// Whether the video has further frames, because some are held; see `Cadence`.
+    private(set) var holdsFrames = false
     /// When the first frame is shown, in the stream's units.
     private(set) var firstTime: Int64 = 0
     /// From the start of the file to the first frame, in seconds. It is 0 unless another stream, such as the sound, begins earlier.
@@ -30,7 +32,7 @@ struct PacketIndex: Codable {
     private var secondsPerTick = 0.0
 
     private enum CodingKeys: String, CodingKey {
-        case packets, arePacketsFrames, firstTime, delay, seconds, keyframes, secondsPerTick
+        case packets, arePacketsFrames, holdsFrames, firstTime, delay, seconds, keyframes, secondsPerTick
     }
 
     /// In frames. Closer keyframes are left out, which keeps the stored index small.
@@ -39,7 +41,9 @@ struct PacketIndex: Codable {
     /// nil for anything but a video file. Cost: reads the file once without decoding it, and remembers the result.
     static func of(_ file: String) throws -> PacketIndex? {
         guard try FileSignature(path: file) == .other, let stamp = FileStamp(path: file) else { return nil }
-        return try FileDigests.current.fact(FileStamp(path: "\(stamp.path)?packet index", text: stamp.text)) {
+        return try FileDigests.current.fact(
+            FileStamp(path: "\(stamp.path)?packets and holds", text: stamp.text)
+        ) {
             try PacketIndex(reading: file)
         }
     }
@@ -47,6 +51,11 @@ struct PacketIndex: Codable {
     private init(reading file: String) throws {
         let scan = try PacketScan(PacketReader(path: file))
         secondsPerTick = scan.input.seconds(1)
+        if !scan.input.hasProvenRate(scan.input.stream.pointee), let times = scan.shownTimes,
+            let stated = scan.input.properties(orientation: .upright).frameRate
+        {
+            holdsFrames = Cadence(times, stated: stated)?.shortestHold != nil
+        }
         let sorted = scan.times.sorted()
         let areTimesUnique = zip(sorted, sorted.dropFirst()).allSatisfy { $0 < $1 }
         guard scan.hasAllTimes, areTimesUnique, let earliest = sorted.first, let last = sorted.last else {
@@ -124,7 +133,7 @@ struct PacketIndex: Codable {
 }
 
 /// What the packets of a video stream say, in the order of the file. Those that an edit list hides are left out.
-private struct PacketScan {
+struct PacketScan {
     let input: LibAVInput
     /// Presentation times; decoding times for packets that have none.
     private(set) var times: [Int64] = []
@@ -167,6 +176,24 @@ private struct PacketScan {
             if isFirst { beginsWithKeyframe = true }
         }
         if reader.hasFailed { showsEveryPacket = false }
+    }
+
+    /// nil if the packets do not tell when frames are shown.
+    var shownTimes: Cadence.Times? {
+        let parameters = input.stream.pointee.codecpar.pointee
+        let isProgressive = [AV_FIELD_PROGRESSIVE, AV_FIELD_UNKNOWN].contains(parameters.field_order)
+        guard hasAllTimes, isProgressive, keyTimes == keyTimes.sorted(), let last = times.max() else {
+            return nil
+        }
+        var shown = times.sorted()
+        // VP8 stores a frame that is never shown one tick after another.
+        if parameters.codec_id == AV_CODEC_ID_VP8, input.seconds(1) <= 0.001 {
+            shown = shown.indices.filter { $0 == 0 || shown[$0] &- shown[$0 - 1] > 1 }.map { shown[$0] }
+        }
+        let isAnimation = [AV_CODEC_ID_GIF, AV_CODEC_ID_APNG].contains(parameters.codec_id)
+        return Cadence.Times(
+            starts: shown.map(input.seconds), end: isAnimation ? duration(from: 0, to: last) : nil,
+            tick: input.seconds(1))
     }
 
     /// In seconds, including the time for which the last frame is shown.

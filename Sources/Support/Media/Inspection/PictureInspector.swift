@@ -12,11 +12,15 @@ package struct PictureFindings: Sendable, Hashable, Codable {
     package var panel: FrameCrop.Window?
     /// True if frames are repeated throughout, as after a conversion to a higher frame rate.
     package var repeatsFrames: Bool?
-    /// How strongly the file was compressed, if it says so.
+    /// nil for arrays and folders of frames.
+    package var compression: Compression?
+    /// x264's rate factor, which is all that earlier versions have stored of the compression.
     package var rateFactor: Double?
+    /// See `HiddenFlicker.gain`. It is nil unless `--protocol common` has dropped frames.
+    package var hiddenFlicker: Double?
 
     private enum CodingKeys: String, CodingKey {
-        case blank, insideBars, croppedTo, panel, repeatsFrames, rateFactor
+        case blank, insideBars, croppedTo, panel, repeatsFrames, compression, rateFactor, hiddenFlicker
     }
 
     package init() {}

@@ -51,6 +51,8 @@ package struct FrameReduction: Sendable, Hashable, Codable {
 
     package var changesNothing: Bool { source == result && step == 1 && !isSoftened }
 
+    package var dropsFrames: Bool { result.frames < source.frames }
+
     /// The number that a frame of the result has in the source.
     package func sourceFrame(of frame: Int) -> Int { Int((Double(frame) * step).rounded()) }
 

@@ -6,6 +6,21 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     /// How a reference video of another aspect ratio is brought to the video's size.
     package enum Fit: String, Sendable, Codable { case crop, stretch }
 
+    /// What the times of a file's frames say, if its header says otherwise.
+    package struct Timing: Sendable, Hashable, Codable {
+        package var rate: Double
+        /// The length with the repeats of held frames; nil if no frame is held.
+        package var frames: Int?
+
+        package init(rate: Double, frames: Int?) {
+            self.rate = rate
+            self.frames = frames
+        }
+
+        /// Identifies the frames in keys; nil if they are the stored ones. The SQL views read their number from its start.
+        package var id: String? { frames.map { "\($0) frames with holds" } }
+    }
+
     /// Replaces the frame rate that the video states or is assumed to have.
     package var rate: Double?
     package var crop: FrameCrop?
@@ -23,10 +38,12 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     package var referenceFit: Fit?
     /// The reduction to a shared format that `--protocol common` applies to the cropped video. No option of a model sets it.
     package var reduction: FrameReduction?
+    /// It keeps the file's results apart from those that were stored under its header's rate.
+    package var timing: Timing?
 
     private enum CodingKeys: String, CodingKey {
         case rate, crop, alignment, offset, conditioningFrames, lastConditioningFrames, referenceRate,
-            referenceCrop, referenceStride, referenceFit, reduction
+            referenceCrop, referenceStride, referenceFit, reduction, timing
     }
 
     package init() {}
@@ -43,6 +60,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
         result.rate = rate
         result.crop = crop
         result.reduction = reduction
+        result.timing = timing
         // A metric that compares whole sets, such as FVD, reads reference videos, but pairs no frames.
         if inputs.contains(.referenceSet) {
             result.referenceRate = referenceRate
@@ -56,11 +74,12 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     package var text: String {
         var words = options.map { "\($0.option.flag) \($0.value)" }
         if let reduction { words.append("\(FrameReduction.option) (\(reduction.id))") }
+        if let timing { words += ["at \(timing.rate) fps", timing.id].compactMap(\.self) }
         return words.joined(separator: " ")
     }
 
     /// The rate of the frames that are scored; nil for that of the file.
-    package var scoredRate: Double? { reduction?.rate ?? rate }
+    package var scoredRate: Double? { reduction?.rate ?? rate ?? timing?.rate }
 
     /// The options that are set.
     package var options: [(option: FrameOptions.Option, value: String)] {
