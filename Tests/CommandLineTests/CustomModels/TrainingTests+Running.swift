@@ -30,6 +30,8 @@ extension TrainingTests {
 
         #expect(try clips.run(sweep + " --seeds 1").errors.contains("checkpoint-500"))
         #expect(try levels() == ["checkpoint-1000", "checkpoint-1500"])
+        try clips.run("report out --out page.md")
+        #expect(try project.text("page.md").contains("checkpoint-500"))
         try clips.run("prune out --delete")
         #expect(videos.count { FileManager.default.fileExists(atPath: project.path("out/\($0)")) } == 1)
     }

@@ -150,6 +150,23 @@ struct TrainingTests {
         #expect(try Set(curve()).count == 8)
     }
 
+    @Test func aCopiedUNetHasTheSizeAndStrideOfTheCheckpointThatIsNamedForIt() throws {
+        try save(step: 200, of: "own")
+        let configuration = """
+            noise_scheduler_kwargs: {prediction_type: sample}
+            train_data: {sample_size: 32, sample_stride: [4, 6]}
+            """
+        try project.write(configuration, to: "own/config.yaml")
+        let original = "own/checkpoints/checkpoint-200"
+        try FileManager.default.copyItem(atPath: project.path(original), toPath: project.path("kept"))
+        let weights = "--weights demo --generator-weights \(original)"
+        try clips.run("sweep clips --model own,kept \(weights) \(quick) --no-report --out out")
+        let values: [String] = try clips.column(
+            "SELECT DISTINCT value FROM variant_settings WHERE setting IN ('frame-stride', 'width') ORDER BY setting",
+            in: "out")
+        #expect(values == ["4", "32"])
+    }
+
     @Test(arguments: [Float(1), 0.5])
     func aGuessedVAECountsOnlyIfItsValuesDiffer(factor: Float) throws {
         try save(step: 200, of: "lone")

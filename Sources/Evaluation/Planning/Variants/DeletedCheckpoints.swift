@@ -135,8 +135,9 @@ struct DeletedCheckpoints {
     }
 
     private mutating func skip(_ subject: String, because cause: String) {
-        notes.append(
-            .routine("\(subject) no longer exists, and is not compared because \(cause); its videos stay"))
+        // The best checkpoint may be the missing one, so reports say it too.
+        let text = "\(subject) no longer exists, and is not compared because \(cause); its videos stay"
+        notes.append(.changingAll(text, brief: "\(subject) is deleted and not compared"))
     }
 
     private func omittingVideos(of planned: PlannedVariant, _ samples: [SampleRecord]) throws

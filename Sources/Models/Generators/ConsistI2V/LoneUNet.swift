@@ -115,11 +115,12 @@ extension ConsistI2VModel {
     {
         for source in sources.prefix(while: isPath) {
             let path = source.description
-            let unet = try locator.file(of: ConsistI2VUNet.name, in: source)
-            let schedule =
-                try unet.map { try UNetFile($0, givenAs: path).schedule() }
-                ?? UNetFile.schedule(ofModel: path)
-            if let schedule { return BorrowedSchedule(configuration: schedule, owner: path.fileName) }
+            let unet = try locator.file(of: ConsistI2VUNet.name, in: source).map {
+                UNetFile($0, givenAs: path)
+            }
+            guard let schedule = try unet.map({ try $0.schedule() }) ?? UNetFile.schedule(ofModel: path)
+            else { continue }
+            return BorrowedSchedule(configuration: schedule, owner: path.fileName, training: unet?.training)
         }
         return nil
     }

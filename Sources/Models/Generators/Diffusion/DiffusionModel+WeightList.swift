@@ -8,6 +8,8 @@ package struct BorrowedSchedule: Sendable {
     var configuration: DDIMSchedulerConfig
     /// The name of that model.
     var owner: String
+    /// The settings of its training, which a U-Net without any shares too.
+    var training: TrainingSettings?
 }
 
 extension DiffusionModel {
@@ -47,13 +49,14 @@ extension DiffusionModel {
             if case .path = sources[0] { try locator.file(of: UNet.name, in: sources[0]) } else {
                 String?.none
             }
+        let ownTraining = unetPath.map { UNetFile($0, givenAs: sources[0].description).training }
+        let training = ownTraining?.isEmpty == true ? schedule?.training ?? ownTraining : ownTraining
         return try DiffusionModel(
             configuration,
             source: { component in
                 guard let part = parts[component] else { preconditionFailure("\(component) was not opened") }
                 return part
-            }, tokenizer: tokenizer, warnings: warnings,
-            training: unetPath.map { UNetFile($0, givenAs: sources[0].description).training })
+            }, tokenizer: tokenizer, warnings: warnings, training: training)
     }
 
     /// Sets the U-Net's configuration and the noise schedule.

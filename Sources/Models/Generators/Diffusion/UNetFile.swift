@@ -130,11 +130,14 @@ package struct TrainingSettings: Sendable {
     /// The options `height` and `width`; empty if the size is unknown.
     let sizeOptions: GeneratorOptionValues
     let frameStrides: ClosedRange<Int>?
+    /// Whether the run has no configuration that could state any of these.
+    let isEmpty: Bool
 
     /// - Parameters:
     ///   - unet: the run's `unet_additional_kwargs`.
     ///   - data: its `train_data`.
     fileprivate init(unet: String, data: String) {
+        isEmpty = unet.isEmpty && data.isEmpty
         let method = unet.firstMatch(of: #/\bnoise_sampling_method:[ "']*(?:pyoco_)?(?<name>[a-z]+)/#)
         let strength = unet.firstMatch(of: #/\bnoise_alpha: *(?<number>[0-9.eE+-]+)/#)
         noise = method.flatMap { InitialNoise(rawValue: String($0.name)) }
