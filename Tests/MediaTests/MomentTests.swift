@@ -85,7 +85,7 @@ struct MomentTests {
     @Test(.needs(.ffmpeg), arguments: kinds) func momentsAreSlicesOfTheDecodedFrames(kind: Kind) throws {
         let film = try film(kind)
         let all = try storedFrames(of: film)
-        #expect(try VideoReader.length(of: film, upTo: .max) == all.count)
+        #expect(try VideoReader.length(of: film, upTo: .max) == frames(of: film).count)
 
         for start in [0, 1, 29, 30, 31, 58, 60, 77, all.count - 8] {
             let wanted = all[start..<start + 5]

@@ -27,6 +27,9 @@ extension PlanResolver {
             let survey = try SqueezeSurvey(clips.frames, variants, samples, in: sources.testSet)
             plan.findings.squeezingVariants = survey.variantIndices.unlessEmpty
         }
+        let computed = plan.metrics.filter { $0.unavailable == nil }
+        plan.findings.metricsLostToCommon =
+            try clips.frames.metricsLostToCommonProtocol(computed).map(\.familyName).uniqued().unlessEmpty
         try addStorage(to: &plan, clips.frames)
         try addOriginals(to: &plan, clips.frames, listed: sources.finished.all.map(\.found))
 

@@ -95,6 +95,7 @@ extension PlanResolver {
             if let original { header?.rate = original.rate }
 
             var format = ScoreConditions()
+            format.metricsLostToCommon = plan.findings.metricsLostToCommon
             // The common protocol makes all of these equal.
             if let header, plan.hashed.frames?.common == nil {
                 let selection = first.flatMap { plan.hashed.frames?.selection(of: $0.address) }

@@ -79,8 +79,12 @@ public struct PlanResolver: Sendable {
             let plan = try plan(of: testSet, sources, samples, clips, features, configuration)
             return try resolved(plan, sources, samples, clips, features, configuration)
         }
-        let result = try withMetrics(
-            sources.selection.metrics, of: configuration, Draft(features: features, complete: completed))
+        guard !configuration.onlyGenerates else { return try completed(with: []) }
+        let whole = Draft(features: features, complete: completed)
+        let draft = Draft(features: features) {
+            try withMetricsOfCommonFormat($0, names: configuration.chosenMetrics, whole)
+        }
+        let result = try withMetrics(sources.selection.metrics, of: configuration, draft)
         try result.plan.requireOneStride()
         return result
     }

@@ -102,6 +102,8 @@ public struct RunConfiguration: Sendable {
     package var planValues: [String]?
     /// The checkpoints that the shards of a sweep work on, as `Variant.checkpointKey`; nil for all that exist.
     package var fixedCheckpoints: Set<String>?
+    /// Whether the plan has no metrics, because `--protocol common` has yet to see the videos of some model.
+    package var onlyGenerates = false
     package var reportSettings = ReportSettings()
 
     public init(_ task: Task) { self.task = task }

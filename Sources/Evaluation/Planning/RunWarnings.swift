@@ -112,6 +112,11 @@ package struct RunWarnings {
         else {
             return []
         }
+        if let found = plan.commonShortcoming(for: info) {
+            let count = "\(found.samples.count) of \(plan.selection.count) samples"
+            let which = found.areAll ? "" : " for \(count) (\(Self.listed(found.samples)))"
+            return [Problem(metric: info.id, text: "will fail\(which): \(found.reason)")]
+        }
         let demands = metric.demands(framesPerSecond: plan.testSet.settings.framesPerSecond)
         let samples = resolved.samples.count { plan.lack(of: info, on: $0) == nil }
         let texts = zip(plan.variants, resolved.sources).compactMap { variant, source -> String? in

@@ -108,7 +108,7 @@ struct ExperimentRecorder {
             database, sql: "SELECT folder FROM recorded_experiment WHERE id = \(Schema.lastExperiment)")
         let continuesLast =
             try lastFolder == experiment.folder && previousEntries.count == entries.count
-            && zip(previousEntries, entries).allSatisfy(continues)
+            && (hasOnlyGenerated(previousEntries) || zip(previousEntries, entries).allSatisfy(continues))
         if !continuesLast, store.claims?.hasOtherParticipants == true {
             throw StoreError.otherExperiment(path: store.path)
         }
@@ -123,6 +123,13 @@ struct ExperimentRecorder {
                 entry.run = try source == run ? ownedRun : database.takeRun(source, plan: candidate.newPlan)
             }
             if !continuesLast || entry != previousEntries[position] { try save(entry, at: position) }
+        }
+        for replaced in previousEntries.compactMap(\.run)
+        where !entries.contains(where: { $0.run == replaced }) {
+            // Its videos stay, for the run that has taken its place.
+            if continuesLast, try lacksMetrics(replaced) {
+                try database.run("DELETE FROM run WHERE id = ?", [replaced])
+            }
         }
         let number = try database.number("SELECT \(Schema.lastExperiment)", [])
         store.recordedRequest.withLock { $0 = (experiment, number) }
@@ -156,6 +163,17 @@ struct ExperimentRecorder {
         guard let row else { return false }
         return row["run"] as Int64? == run && row["coverage"] as String == coverage.rawValue
             && row["plan"] as String == plan
+    }
+
+    /// Whether an experiment has only generated videos so far, in runs without metrics. It has reported nothing, so the runs
+    /// that score those videos replace them.
+    private func hasOnlyGenerated(_ entries: [Entry]) throws -> Bool {
+        let runs = entries.filter { $0.coverage != .outdated }.compactMap(\.run)
+        return try !runs.isEmpty && runs.allSatisfy(lacksMetrics)
+    }
+
+    private func lacksMetrics(_ run: Int64) throws -> Bool {
+        try text("json_array_length(plan, '$.metrics')", of: run) == "0"
     }
 
     /// Whether a test set's new entry continues its old one, so that no new experiment is needed.

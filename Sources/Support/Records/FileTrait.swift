@@ -11,6 +11,8 @@ package enum FileTrait: Sendable, Hashable {
     case arrayLayout(String)
     /// The first frame of a generated video does not resemble the input image.
     case missesInput
+    /// That frame shows the input image distorted.
+    case squeezesInput
     case other(String)
 }
 
@@ -28,6 +30,7 @@ extension FileTrait: CustomStringConvertible {
         case .signedRange: "values read as −1…1"
         case .arrayLayout(let axes): Self.layoutPrefix + axes
         case .missesInput: "the first frame does not resemble the input image"
+        case .squeezesInput: "the first frame shows the input image squeezed"
         case .other(let text): text
         }
     }
@@ -39,7 +42,7 @@ extension FileTrait {
     /// Whether it only says how a file was read, and leaves the meaning of its scores as it is.
     package var isRoutine: Bool {
         switch self {
-        case .setOfImages, .unitRange, .signedRange, .arrayLayout, .missesInput: true
+        case .setOfImages, .unitRange, .signedRange, .arrayLayout, .missesInput, .squeezesInput: true
         case .variableFrameRate, .whiteTransparency, .droppedTransparency, .other: false
         }
     }
@@ -55,6 +58,7 @@ extension FileTrait: Codable {
         .setOfImages: "set_of_images", .variableFrameRate: "variable_frame_rate",
         .whiteTransparency: "white_transparency", .droppedTransparency: "dropped_transparency",
         .unitRange: "unit_range", .signedRange: "signed_range", .missesInput: "misses_input",
+        .squeezesInput: "squeezes_input",
     ]
 
     /// The inverse of `description`.

@@ -30,7 +30,7 @@ private struct Copy {
         squeezes = Bool.random(using: &random)
     }
 
-    private static let names = ["ant", "bee", "cat", "dog", "eel", "fox", "gnu", "hen"]
+    static let names = ["ant", "bee", "cat", "dog", "eel", "fox", "gnu", "hen"]
 
     private func frame(of scene: Int, number: Int) -> RGBImage {
         let (time, phase, height) = (Double(number) / Double(rate), Double(scene), 2 * width / 3)
@@ -97,6 +97,33 @@ struct SameFootageTests {
         var random = SplitMix64(seed: seed)
         let (a, b) = (Copy(&random), Copy(&random))
         #expect(try winners(a, b, &random) == [nil, nil], "\(a) and \(b)")
+    }
+
+    @Test func aScriptThatSqueezesWithoutSayingSoWinsNothing() throws {
+        var random = SplitMix64(seed: 0)
+        let project = try Project()
+        var copy = Copy(&random)
+        (copy.encoding, copy.rate, copy.grid, copy.width) = (Copy.encodings[0], 8, nil, 72)
+        for (folder, squeezes) in [("made", true), ("rival", false)] {
+            copy.squeezes = squeezes
+            try copy.write(to: folder, in: project)
+        }
+        for name in Copy.names {
+            try project.write(name, to: "set/\(name).txt")
+            try FFmpeg.convert(
+                project.path("made/\(name).mkv"), "-frames:v 1 -s 72x72", to: project.path("set/\(name).png"))
+        }
+        try project.write(
+            """
+            import shutil
+            from i2vbench_worker import serve
+            serve(lambda request: shutil.copy(f"made/{request['prompt']}.mkv", request["output"] + ".mkv"), fps=8)
+            """, to: "model.py")
+        let sweep = ["sweep", "set", "--model", "model.py,rival", "--metrics", "flicker", "--lossless"]
+        let verdicts = try [sweep, sweep + ["--protocol", "common"]].map { words in
+            try (project.json(words) as Results).comparisons.first?.verdict
+        }
+        #expect(verdicts == ["not_enough_data", "equivalent"])
     }
 
     @Test(arguments: 100..<106 as Range<UInt64>) func aNoisyCopyLosesAfterOneAdvice(seed: UInt64) throws {

@@ -94,6 +94,10 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
     var ratioOfBits: Double?
     /// For the frame rate: whether the videos have equal numbers of frames, so that only their labels may differ.
     var hasEqualLengths = false
+    /// For reference clips: whether the videos have one format, so that one way of pairing would give them the same clips.
+    var hasOnlyOtherStride = false
+    /// See `ScoreConditions.metricsLostToCommon`.
+    var metricsLostToCommon: [String]?
 
     private enum CodingKeys: String, CodingKey { case kind, value, baselineValue, videos }
 

@@ -56,7 +56,9 @@ package struct Doubt: Sendable, Hashable {
             case .resampling: "accept the difference with --allow resampling"
             case .parts:
                 "name a model or checkpoint that has those of the training with --generator-weights"
-            case .cut: "compare videos of one size, length and stride"
+            case .cut where difference.hasOnlyOtherStride:
+                "pair all models with \(ScoreConditions.byTime) if their frame rates are true"
+            case .cut: Self.commonProtocolRemedy(for: difference)
             default:
                 "score both with the same inputs and options, or accept the difference with --allow \(kind.rawValue)"
             }
@@ -68,10 +70,15 @@ package struct Doubt: Sendable, Hashable {
         -> String
     {
         if difference.concernsUnknownRate { return "import the original videos again" }
-        guard difference.hasEqualLengths else { return commonProtocolRemedy }
+        guard difference.hasEqualLengths else { return commonProtocolRemedy(for: difference) }
         let option = ShellWords(["--fps", "\(suspect.model ?? suspect.id)=\(difference.baselineValue)"]).text
         return "add \(option) if the videos move at one speed and only their labels differ, or "
-            + "\(commonProtocolRemedy) if both rates are true"
+            + "\(commonProtocolRemedy(for: difference)) if both rates are true"
+    }
+
+    private static func commonProtocolRemedy(for difference: ConditionDifference) -> String {
+        commonProtocolRemedy
+            + (difference.metricsLostToCommon.map { " (which rules out \(Phrase.list($0)))" } ?? "")
     }
 
     private static func remedy(

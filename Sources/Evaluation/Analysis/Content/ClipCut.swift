@@ -30,16 +30,20 @@ package struct ClipCut: Sendable, Hashable {
 
     /// Whether the two cuts differ in a property that is known for both.
     package func conflicts(with other: ClipCut) -> Bool {
-        func differ<Value: Equatable>(_ field: KeyPath<ClipCut, Value?>) -> Bool {
-            guard let value = self[keyPath: field], let otherValue = other[keyPath: field] else {
-                return false
-            }
-            return value != otherValue
-        }
         let knowsPaces = ![pace, other.pace].contains(.rates([]))
         let differsInPace = knowsPaces && pace != other.pace
-        let differsInTime = differsInPace || offset != other.offset || differ(\.frames)
-        return differsInTime || differ(\.width) || differ(\.height) || differ(\.window)
+        let differsInTime = differsInPace || offset != other.offset || differs(from: other, in: \.frames)
+        return differsInTime || hasOtherPicture(than: other)
+    }
+
+    func hasOtherPicture(than other: ClipCut) -> Bool {
+        differs(from: other, in: \.width) || differs(from: other, in: \.height)
+            || differs(from: other, in: \.window)
+    }
+
+    private func differs<Value: Equatable>(from other: ClipCut, in field: KeyPath<ClipCut, Value?>) -> Bool {
+        guard let value = self[keyPath: field], let otherValue = other[keyPath: field] else { return false }
+        return value != otherValue
     }
 }
 

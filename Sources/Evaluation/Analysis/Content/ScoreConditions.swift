@@ -31,6 +31,10 @@ package struct ScoreConditions: Sendable, Hashable {
     package var values: [ConditionDifference.Kind: String]
     /// The cut of the reference clips, or nil if the metric reads no real videos or if their cut is unknown.
     package var cut: ClipCut?
+    /// The numbers of the real frames that a paired metric has used, if they are known.
+    package var referenceFrames: [Int]?
+    /// The names of the metrics that `--protocol common` would make impossible, if there are any.
+    package var metricsLostToCommon: [String]?
     /// The frame rate that the file states, if any.
     package var label: RateLabel?
     /// The mean distance between the scored frames in their file, if they are so unevenly spaced that the metric notices it.
@@ -67,11 +71,11 @@ package struct ScoreConditions: Sendable, Hashable {
     }
 
     private func differences(from other: ScoreConditions) -> [ConditionDifference] {
-        guard values != other.values || cut != other.cut else { return [] }
+        guard values != other.values || cut != other.cut || referenceFrames != other.referenceFrames else {
+            return []
+        }
         return ConditionDifference.Kind.recorded.compactMap { kind in
-            if kind == .cut, let cut, let otherCut = other.cut, cut != otherCut {
-                return ConditionDifference(kind: kind, value: cut.text, baselineValue: otherCut.text)
-            }
+            if kind == .cut, let difference = differenceOfClips(from: other) { return difference }
             guard let value = values[kind], let otherValue = other.values[kind], value != otherValue else {
                 return nil
             }
@@ -80,8 +84,54 @@ package struct ScoreConditions: Sendable, Hashable {
                 difference.ratioOfBits = bitsPerPixel / otherBits
             }
             difference.hasEqualLengths = kind == .rate && label != nil && label?.frames == other.label?.frames
+            difference.metricsLostToCommon = metricsLostToCommon
             return difference
         }
+    }
+
+    /// The frames that were used decide, where they are known. Equal descriptions can stand for other frames, and the reverse.
+    private func differenceOfClips(from other: ScoreConditions) -> ConditionDifference? {
+        guard let cut, let otherCut = other.cut else { return nil }
+        var texts = cut == otherCut ? nil : [cut.text, otherCut.text]
+        var hasOtherStride = cut.pace != otherCut.pace
+        if let frames = referenceFrames, let otherFrames = other.referenceFrames {
+            let shared = Set(frames).intersection(otherFrames).count
+            hasOtherStride = shared < min(Set(frames).count, Set(otherFrames).count)
+            if frames == otherFrames, !cut.hasOtherPicture(than: otherCut) { texts = nil }
+            if hasOtherStride, texts == nil { texts = [frames, otherFrames].map(Self.text(ofFrames:)) }
+        }
+        guard let texts else { return nil }
+
+        var difference = ConditionDifference(kind: .cut, value: texts[0], baselineValue: texts[1])
+        let areBothByTime = [self, other].allSatisfy { $0.frameOptions.contains { $0.contains(Self.byTime) } }
+        let hasOtherFormat =
+            cut.hasOtherPicture(than: otherCut) || cut.frames != otherCut.frames
+            || cut.offset != otherCut.offset
+            || values[.rate] != other.values[.rate] || (hasOtherStride && areBothByTime)
+        difference.hasOnlyOtherStride = hasOtherStride && !hasOtherFormat
+        difference.metricsLostToCommon = metricsLostToCommon
+        return difference
+    }
+
+    /// Early frames are easier to predict, so it matters if only one model skips them as its conditioning frames.
+    private func differenceOfScoredFrames(from other: ScoreConditions) -> ConditionDifference? {
+        guard let frames = referenceFrames, let otherFrames = other.referenceFrames, frames != otherFrames
+        else { return nil }
+        let isOnlyShorter =
+            values[.length] != other.values[.length] && zip(frames, otherFrames).allSatisfy(==)
+        guard !isOnlyShorter else { return nil }
+        return ConditionDifference(
+            kind: .frames, value: Self.text(ofFrames: frames), baselineValue: Self.text(ofFrames: otherFrames)
+        )
+    }
+
+    static let byTime = "\(FrameOptions.Option.align.flag) \(FrameSelection.Alignment.time.rawValue)"
+
+    /// Such as `frames 3, 6, …, 45`.
+    private static func text(ofFrames numbers: [Int]) -> String {
+        let texts = numbers.map(String.init)
+        return "frames "
+            + (texts.count > 3 ? texts.prefix(2) + ["…"] + texts.suffix(1) : texts).joined(separator: ", ")
     }
 
     /// The ways in which two scores were not computed alike, without those that are too small to matter.
@@ -90,6 +140,11 @@ package struct ScoreConditions: Sendable, Hashable {
             from: other.withTrueRate(beside: self))
         if unevenStep != other.unevenStep, !found.contains(where: { $0.kind == .frames }) {
             found.append(ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText))
+        }
+        if !found.contains(where: { $0.kind == .frames || $0.kind == .cut }),
+            let difference = differenceOfScoredFrames(from: other)
+        {
+            found.append(difference)
         }
         if let otherParts = other.parts, let difference = parts?.difference(from: otherParts) {
             found.append(difference)

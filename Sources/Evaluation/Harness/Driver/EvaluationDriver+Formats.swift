@@ -24,22 +24,18 @@ extension EvaluationDriver {
             advice: "Let the script declare frames, width, height, fps and image_fit.")
     }
 
-    /// Generates the missing videos in a run of their own. Its only metric needs no network, and it writes no report.
+    /// Generates the missing videos in runs without metrics or reports. The runs with metrics then take their place in the
+    /// experiment.
     func generateAwaitedVideos(_ observer: any RunObserver, _ interruption: Interruption) throws -> Results {
         observer.note("generating the videos first, because \(FrameReduction.option) needs their formats")
         var generatingPlan = plan
         generatingPlan.paper = nil
-        generatingPlan.run.metrics = [Self.metricWithoutNetwork]
-        var generatingFilter = filter
-        generatingFilter.metrics = [Self.metricWithoutNetwork]
+        generatingPlan.run.onlyGenerates = true
 
-        var generating = try EvaluationDriver(generatingPlan, only: generatingFilter, context: context)
-        generating.context.writesReports = false
+        var generating = try EvaluationDriver(generatingPlan, only: filter, context: context)
         generating.storage = storage
         generating.announce = announce
         generating.generatedFirst = []
         return try generating.run(observer: observer, interruption: interruption)
     }
-
-    private static let metricWithoutNetwork = "temporal_flickering"
 }

@@ -172,7 +172,9 @@ package struct EvaluationDriver: Sendable {
             try requireFormats(of: resolvedPlans)
             let neighbours = context.recomputes ? [] : readable(context.folder.relatedStores, observer)
             let related = resolvedPlans.map { neighbours.filter($0.hasSameCustomMetrics) }
-            let reuse = part == .joined ? [] : try reuseNotes(for: resolvedPlans)
+            var reuse = part == .joined ? [] : try reuseNotes(for: resolvedPlans)
+            // The command has generated these videos itself, or has said so then.
+            if generatedFirst?.isEmpty == false { reuse = [] }
             let store = try openStore(for: resolvedPlans, observer)
             defer { try? store.close() }
             if part == .joined {
@@ -320,11 +322,12 @@ package struct EvaluationDriver: Sendable {
             results.outcomes.append(outcome)
             if !resolved.impossibleMetrics.isEmpty { results.lacksNamedMetric = true }
             if outcome.isInterrupted { return results }
-            if !part.isShard {
+            if !part.isShard, !request.onlyGenerates {
                 results.reports.append(try report(outcome, of: assigned, runner, store, files, observer))
             }
         }
 
+        if plan.run.onlyGenerates { return results }
         if part.isShard {
             try store.finishShard()
         } else if plan.origin != .configuration,

@@ -10,8 +10,11 @@ package enum CommonFormat {
         var rate: Double
         /// The part of the sample's scene that it shows.
         var framing: SceneView
+        /// The first common time, in its own frames.
+        var start: Double
 
-        package init(format: FrameReduction.Format, rate: Double, framing: SceneView) {
+        package init(format: FrameReduction.Format, rate: Double, framing: SceneView, start: Double = 0) {
+            self.start = start
             self.format = format
             self.rate = rate
             self.framing = framing
@@ -26,7 +29,10 @@ package enum CommonFormat {
         guard !videos.isEmpty else { return [] }
         let rate = commonRate(of: videos)
         let steps = videos.map { step(from: $0.rate, to: rate) }
-        let lengths = zip(videos, steps).map { length(of: $0, step: $1) }
+        let starts = videos.map(\.start)
+        let lengths = videos.indices.map {
+            length(of: videos[$0].format.frames - Int(starts[$0].rounded()), step: steps[$0])
+        }
 
         let areas = sharedAreas(of: videos)
         let result = FrameReduction.Format(
@@ -44,9 +50,11 @@ package enum CommonFormat {
                 window.width = result.width
                 window.height = result.height
             }
-            return FrameReduction(
+            var reduction = FrameReduction(
                 source: videos[index].format, result: result, step: steps[index], rate: rate, window: window,
                 isSoftened: needsScaling)
+            if starts[index] > 0 { reduction.start = starts[index] }
+            return reduction
         }
     }
 }
@@ -85,8 +93,8 @@ extension CommonFormat {
         return FrameSelection.areDifferent(ratio, ratio.rounded()) ? ratio : ratio.rounded()
     }
 
-    private static func length(of video: Video, step: Double) -> Int {
-        (0..<video.format.frames).count { Int((Double($0) * step).rounded()) < video.format.frames }
+    private static func length(of frames: Int, step: Double) -> Int {
+        (0..<frames).count { Int((Double($0) * step).rounded()) < frames }
     }
 }
 

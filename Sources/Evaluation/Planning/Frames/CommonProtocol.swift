@@ -11,8 +11,13 @@ package struct CommonVideo: Sendable, Hashable, Codable {
     /// The area between the video's bars, in the pixels of the file, or nil without bars. It replaces the video's crop.
     package var picture: FrameCrop.Window?
     package var reduction: FrameReduction
+    /// The frame rate that the model's stride gives, if that is not the video's own.
+    package var rate: Double?
 
-    private enum CodingKeys: String, CodingKey { case picture, reduction }
+    private enum CodingKeys: String, CodingKey { case picture, reduction, rate }
+
+    /// Whether metrics need the reduction. A video that has the common format already keeps the keys of its scores.
+    var changesFrames: Bool { !reduction.changesNothing || rate != nil }
 }
 
 /// Plans `--protocol common`: looks at all videos of each sample, and reduces them to their `CommonFormat`.
@@ -27,6 +32,8 @@ struct CommonProtocol {
     private(set) var videos: [String: CommonVideo] = [:]
     /// The titles of the models that declare no format and whose videos are not all generated yet.
     private(set) var awaitedModels: [String] = []
+    /// The samples for which `SampleTimes.followsReferenceRate` holds.
+    private(set) var samplesPairedByTime: [String] = []
 
     /// A video that takes part.
     private struct Member {
@@ -49,10 +56,11 @@ struct CommonProtocol {
 
     /// Plans the reductions. This decodes each video once; later commands find the measurements in the database.
     ///
+    /// - Parameter cuts: the samples' own reference videos with each model's stride and offset; nil without such videos.
     /// - Throws: `RunnerError.option` if a frame rate is unknown.
     init(
         _ planner: FramePlanner, _ variants: [PlannedVariant], _ samples: [SampleRecord],
-        _ sources: RunSources,
+        _ sources: RunSources, cuts: CutRules?,
         _ configuration: RunConfiguration, host: any PlanningHost
     ) throws {
         self.planner = planner
@@ -75,24 +83,34 @@ struct CommonProtocol {
         for id in members.keys.sorted() {
             // Decoded first frames are released with their sample.
             guard let ofSample = members.removeValue(forKey: id) else { continue }
-            reduce(
-                ofSample, input: recordsByID[id].flatMap { planner.inputPicture(of: $0, in: sources.testSet) }
-            )
+            let timed = ofSample.map {
+                SampleTimes.Video(
+                    variantIndex: $0.address.variantIndex, frames: $0.format.frames, rate: $0.rate)
+            }
+            let times = cuts.flatMap { SampleTimes(of: timed, sample: id, $0) }
+            if times?.followsReferenceRate == true { samplesPairedByTime.append(id) }
+            let input = recordsByID[id].flatMap { planner.inputPicture(of: $0, in: sources.testSet) }
+            reduce(ofSample, input: input, times: times)
         }
     }
 
     /// Plans the reductions of one sample's videos.
-    private mutating func reduce(_ members: [Member], input: FramedPicture?) {
+    private mutating func reduce(_ members: [Member], input: FramedPicture?, times: SampleTimes?) {
         let frames = members.map(\.firstFrame)
         let scene = FramedPicture.scene(of: frames, input: input)
         let areAlike = Set(frames.map(\.id)).count == 1
-        let formats = members.map { member in
+        let formats = members.enumerated().map { index, member in
             CommonFormat.Video(
-                format: member.format, rate: member.rate,
-                framing: areAlike ? .whole : member.firstFrame.framing(in: scene))
+                format: member.format, rate: times?.rates[index] ?? member.rate,
+                framing: areAlike ? .whole : member.firstFrame.framing(in: scene),
+                start: times?.starts[index] ?? 0)
         }
-        for (member, reduction) in zip(members, CommonFormat.reductions(of: formats)) {
-            videos[member.address.key] = CommonVideo(picture: member.picture, reduction: reduction)
+        for (index, reduction) in CommonFormat.reductions(of: formats).enumerated() {
+            let member = members[index]
+            var video = CommonVideo(picture: member.picture, reduction: reduction)
+            video.reduction.reference = times?.referenceFrames(ofVideo: index, reduction)
+            if formats[index].rate != member.rate { video.rate = formats[index].rate }
+            videos[member.address.key] = video
             reductionsOfVariants[member.address.variantIndex, default: []].append(reduction)
         }
     }
@@ -265,7 +283,7 @@ extension CommonProtocol {
     /// The note on what was dropped. It is nil if the videos already had one format.
     var note: Note? {
         let all = Array(videos.values)
-        guard all.contains(where: { $0.picture != nil || !$0.reduction.changesNothing }) else { return nil }
+        guard all.contains(where: { $0.picture != nil || $0.changesFrames }) else { return nil }
         let results = all.map(\.reduction.result)
         let lengths = Self.range(results.map(\.frames).sorted().map { "\($0)" })
         let ordered = results.sorted { ($0.width * $0.height, $0.width) < ($1.width * $1.height, $1.width) }

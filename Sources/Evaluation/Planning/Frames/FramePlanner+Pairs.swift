@@ -100,6 +100,7 @@ extension FramePlanner {
         var remarks: [Remark] = []
         var reader = VideoHeader.Reader(makeDecoder)
         let samplesByID = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
+        let pairedByTime = Set(frames.samplesPairedByTime ?? [])
         for video in videos {
             let variantIndex = video.address.variantIndex
             var pair = PlannedPair(selection: frames.selection(of: video.address))
@@ -140,6 +141,10 @@ extension FramePlanner {
                 (frames.variants.count > 1 ? "\(video.variant.id)/" : "")
                 + (video.path?.fileName ?? sample.id)
             try Self.decidePace(of: &pair, video, name: name, hasProtocol: clips.hasProtocol)
+            if pairedByTime.contains(sample.id), !pair.isStrideStated {
+                pair.pace = pair.pace.following(real.rate(over: header))
+                pair.pendingRule = nil
+            }
 
             var kinds: [Remark.Kind] = []
             switch pair.pace {

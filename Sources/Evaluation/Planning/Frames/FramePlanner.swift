@@ -8,8 +8,8 @@ import Metrics
 /// Decides, when a plan is made, which frames of each video and of its reference video are compared.
 ///
 /// It lists all videos of the plan, and gives each variant a `FrameSelection` from options such as `--crop` and `--fps`. It
-/// then adds the frame rates that manifests state, the reductions of `--protocol common`, and the bars (plain borders) of input
-/// images. The result is `frames`.
+/// then adds the frame rates that manifests state, and the bars (plain borders) of input images. The reductions of
+/// `--protocol common` follow once the reference videos are known. The result is `frames`.
 struct FramePlanner: Sendable {
     /// A video of the plan.
     struct Video: Sendable {
@@ -62,12 +62,14 @@ struct FramePlanner: Sendable {
         }
         try check(configuration, plannedVariants.map(\.variant), testSet)
         try takeTimings()
-        let readsOwnRates = needsRatesOfTestSetVideos(sources, plannedVariants)
+        let readsOwnRates = needsRatesOfTestSetVideos(sources, plannedVariants, configuration)
         try takeRates(
             ofVideos: sources.finished.all.map(\.found),
             references: readsOwnRates ? sources.samples : sources.references.videos)
-        if configuration.usesCommonProtocol {
-            try planCommonProtocol(plannedVariants, samples, sources, configuration, host: host)
+        // The common protocol finds the bars itself.
+        for index in frames.variants.indices
+        where configuration.usesCommonProtocol && frames.variants[index].crop == .auto {
+            frames.variants[index].crop = nil
         }
         if frames.removesBars { try findBars(inImagesOf: samples, testSet) }
     }
@@ -75,30 +77,46 @@ struct FramePlanner: Sendable {
     /// Whether the frame rates of the test set's own videos have to be recorded.
     ///
     /// Rates in the plan change its hash. They are therefore recorded only if they decide which real frames some variant is
-    /// compared with, which is the case if it is aligned by time or has no stated stride.
-    private func needsRatesOfTestSetVideos(_ sources: RunSources, _ plannedVariants: [PlannedVariant]) -> Bool
-    {
+    /// compared with, which is the case if it is aligned by time or has no stated stride, and with the common protocol.
+    private func needsRatesOfTestSetVideos(
+        _ sources: RunSources, _ plannedVariants: [PlannedVariant], _ configuration: RunConfiguration
+    ) -> Bool {
         let needsRates = zip(plannedVariants, frames.variants).contains { planned, selection in
             let hasStride = selection.referenceStride != nil || planned.abilities?.frameStride != nil
             return selection.alignment == .time || (planned.variant.competes && !hasStride)
         }
         let usesTestSetVideos = sources.references.videos.isEmpty && !sources.testSetVideos.isEmpty
-        return usesTestSetVideos && needsRates
+        return usesTestSetVideos && (needsRates || configuration.usesCommonProtocol)
     }
 
     /// Plans the reductions that give all videos of a sample the same size, length and rate.
-    private mutating func planCommonProtocol(
+    mutating func planCommonProtocol(
         _ plannedVariants: [PlannedVariant], _ samples: [SampleRecord], _ sources: RunSources,
+        cuts: CutRules?,
         _ configuration: RunConfiguration, host: any PlanningHost
     ) throws {
-        // The protocol finds the bars itself.
-        for index in frames.variants.indices where frames.variants[index].crop == .auto {
-            frames.variants[index].crop = nil
-        }
-        let common = try CommonProtocol(self, plannedVariants, samples, sources, configuration, host: host)
+        let common = try CommonProtocol(
+            self, plannedVariants, samples, sources, cuts: cuts, configuration, host: host)
         frames.common = common.videos
+        frames.samplesPairedByTime = common.samplesPairedByTime.unlessEmpty
         awaitedModels = common.awaitedModels
         if let note = common.note { notes.append(note) }
+    }
+
+    /// Gives every frame that the common protocol keeps a reference frame. A video that is faster than its reference would
+    /// otherwise lose some, where `SampleTimes` does not know the reference, as in a dataset with prescribed clips.
+    mutating func holdReferenceFrames(of pairs: PlannedPairs) {
+        for (key, video) in frames.common ?? [:] where video.reduction.reference == nil {
+            let pair = pairs[PlannedFrames.Address(key: key)]
+            let pairing = FramePairing(pair.selection, step: pair.pace.step)
+            let held = FrameReduction.ReferenceFrames(
+                first: pairing.offset, step: (pairing.step * video.reduction.step).withoutRoundingError)
+            let losesFrames = (0..<video.reduction.result.frames).contains {
+                held.number(for: $0) != nil
+                    && pairing.referenceFrame(for: $0, reducedBy: video.reduction) == nil
+            }
+            if pairing.step < 1, losesFrames { frames.common?[key]?.reduction.reference = held }
+        }
     }
 
     /// Adds the column of real clips as a further variant. With `--real-clips`, the reference clips of one model are scored like
@@ -113,6 +131,8 @@ struct FramePlanner: Sendable {
             guard var common = frames.common?[ofModel.key] else { continue }
             // The clips have the format of the model's picture. Only bars that the model has declared are in them.
             if variants[column.modelIndex].kind == .imported { common.picture = nil }
+            // They have the reference frames of the model's own frames.
+            common.reduction.reference = nil
             let address = PlannedFrames.Address(variantIndex: frames.variants.count, sample: sample)
             frames.common?[address.key] = common
         }

@@ -53,6 +53,11 @@ package struct FrameView: Sendable, Equatable {
         return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
     }
 
+    /// Like `content`, for features that also read the reference frames.
+    package func pairedContent(_ hash: String) -> String {
+        content(hash) + (reduction?.reference.map { " \($0.id)" } ?? "")
+    }
+
     /// The size, length and rate that metrics see of a file.
     package func metadata(of file: VideoMetadata) -> VideoMetadata {
         var result = file

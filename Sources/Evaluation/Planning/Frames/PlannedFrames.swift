@@ -17,11 +17,14 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
     var inputPictures: [String: FrameCrop.Window]?
     /// The change that `--protocol common` makes to each video, by `Address.key`. It is nil without that protocol.
     package var common: [String: CommonVideo]?
+    /// The samples whose videos that protocol pairs with their reference by time, unless a stride is stated; nil without any.
+    var samplesPairedByTime: [String]?
     /// The finished videos whose header is wrong about their rate or hides pauses, by `Address.key`; nil without any.
     var timings: [String: FrameSelection.Timing]?
 
     private enum CodingKeys: String, CodingKey {
-        case variants = "systems", shared, rates, referenceRates, inputPictures, common, timings
+        case variants = "systems", shared, rates, referenceRates, inputPictures, common, timings,
+            samplesPairedByTime
     }
 
     /// One video of a plan.
@@ -55,8 +58,7 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
         if selection.crop == .auto, inputPictures?[video.sample] != nil { selection.crop = nil }
         if let common = common?[video.key] {
             if let picture = common.picture { selection.crop = .window(picture) }
-            // A video that has the common format already keeps the keys of its scores.
-            if !common.reduction.changesNothing { selection.reduction = common.reduction }
+            if common.changesFrames { selection.reduction = common.reduction }
         }
         return selection
     }
@@ -72,6 +74,14 @@ package struct PlannedFrames: Sendable, Hashable, Codable {
 }
 
 extension PlannedFrames.Address {
+    init(key: String) {
+        let parts = key.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
+        guard parts.count == 3, let variantIndex = Int(parts[0]) else {
+            preconditionFailure("\(key) is no address")
+        }
+        self.init(variantIndex: variantIndex, sample: String(parts[2]), seed: Int(parts[1]))
+    }
+
     init(_ video: RunVideo) {
         self.init(variantIndex: video.variantIndex, sample: video.sample, seed: video.seed)
     }

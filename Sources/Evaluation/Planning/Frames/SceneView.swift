@@ -26,10 +26,23 @@ package struct SceneView: Sendable, Hashable, Codable {
     func distortion(of frame: Size, in picture: Size) -> Double {
         frame.aspectRatio / (picture.aspectRatio * width / height)
     }
+
+    /// Rounding a side to a multiple of 16 distorts a picture by less.
+    private static let notableDistortion = 1.08
+
+    static func isNotable(_ distortion: Double) -> Bool {
+        max(distortion, 1 / distortion) > notableDistortion
+    }
+
+    /// Whether a frame clearly shows the picture, and distorts it.
+    package static func isSqueezed(_ picture: RGBImage, into frame: RGBImage) -> Bool {
+        let view = SceneView(of: frame, in: picture)
+        return view.isRecognised && isNotable(view.distortion(of: Size(of: frame), in: Size(of: picture)))
+    }
 }
 
 extension SceneView {
-    /// A searched view is taken up to this distance, a correlation of 0.88.
+    /// A view is taken up to this distance, a correlation of 0.88. A redrawn picture may resemble a wrong one more loosely.
     private static let largestDistance: Float = 0.5
     /// The least and the most of the picture's side that a squeezed rival may show.
     private static let searchedSides = 0.4...2.5
@@ -44,7 +57,7 @@ extension SceneView {
     /// Takes the fit that reference clips would get, unless another view of the picture is clearly closer to the frame.
     package init(of frame: RGBImage, in picture: RGBImage) {
         let match = WindowMatch(frame, real: picture)
-        let fit = match.likeness == .unrelated ? nil : match.bestFits.first
+        let fit = match.distance <= Self.largestDistance ? match.bestFits.first : nil
         self.init(fit ?? .crop, of: Size(of: picture), for: Size(of: frame))
         isRecognised = match.likeness >= .similar
         guard match.likeness != .same else { return }

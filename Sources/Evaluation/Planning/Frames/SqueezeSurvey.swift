@@ -11,8 +11,6 @@ struct SqueezeSurvey {
     private var telling: [Int: Int] = [:]
 
     private static let checkedSamples = 8
-    /// Rounding a side to a multiple of 16 distorts a picture by less.
-    private static let notableDistortion = 1.08
 
     init(
         _ planner: FramePlanner, _ variants: [PlannedVariant], _ samples: [SampleRecord],
@@ -46,7 +44,7 @@ struct SqueezeSurvey {
                 } else if let input, variants[index].imageFit == .stretch, let size = variants[index].size {
                     let size = SceneView.Size(width: size.width, height: size.height)
                     let distortion = SceneView().distortion(of: size, in: input.size)
-                    if Self.isNotable(distortion) { count(index, distortion: distortion) }
+                    if SceneView.isNotable(distortion) { count(index, distortion: distortion) }
                 }
             }
             if !frames.isEmpty { add(frames, input: input) }
@@ -79,10 +77,6 @@ struct SqueezeSurvey {
 
     private mutating func count(_ variantIndex: Int, distortion: Double) {
         telling[variantIndex, default: 0] += 1
-        if Self.isNotable(distortion) { squeezed[variantIndex, default: 0] += 1 }
-    }
-
-    private static func isNotable(_ distortion: Double) -> Bool {
-        max(distortion, 1 / distortion) > notableDistortion
+        if SceneView.isNotable(distortion) { squeezed[variantIndex, default: 0] += 1 }
     }
 }

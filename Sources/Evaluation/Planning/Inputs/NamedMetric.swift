@@ -76,8 +76,9 @@ extension ResolvedPlan {
     }
 
     /// Returns why all videos will be too short or too small for a metric, or nil. This is known only if all models declare
-    /// their size.
+    /// their size, or with the common protocol.
     private func shortcomingOfAllVideos(for info: MetricInfo) -> String? {
+        if let found = plan.commonShortcoming(for: info), found.areAll { return found.reason }
         guard let metric = try? MetricRegistry.metric(info.id) else { return nil }
         let models = sources.filter { $0.variant.kind != .reference }
         let sizes = models.compactMap(\.size)

@@ -46,9 +46,28 @@ extension PlanResolver {
             guard let note else { return resolved }
             var noted = resolved
             noted.plan.findings.notes.append(.routine(note))
-            noted.plan.findings.omittedMetrics = note
+            noted.plan.findings.omittedMetrics = [resolved.plan.findings.omittedMetrics, note].compactMap(
+                \.self
+            )
+            .joined(separator: "; ")
             return noted
         }
+    }
+
+    /// Plans the metrics for which the common format of some sample suffices. Named ones stay, and stop the command later.
+    func withMetricsOfCommonFormat(_ metrics: [any Metric], names: [String], _ draft: Draft) throws
+        -> ResolvedPlan
+    {
+        let resolved = try draft.complete(metrics)
+        let named = MetricRegistry.idsOutsideGroups(in: names)
+        let omissions = resolved.plan.metrics.compactMap { metric -> Omission? in
+            guard !named.contains(metric.id), let found = resolved.plan.commonShortcoming(for: metric),
+                found.areAll
+            else { return nil }
+            return Omission(metric: metric, reason: found.reason)
+        }
+        guard !omissions.isEmpty, omissions.count < metrics.count else { return resolved }
+        return try plan(metrics, without: omissions, draft).withNote
     }
 
     /// Plans the main metrics too, as far as the inputs support them.
@@ -161,13 +180,19 @@ extension PlanResolver {
                     try reader.headerWithLength(of: $0, exactUpTo: demands.frames + 1)
                 }
                 guard let header = video.expected ?? stored, let frames = header.frames else { continue }
-                if frames < demands.frames {
+                var address = video.address
+                address.seed = address.seed ?? plan.variants[position].seeds.first?.stored
+                let reduction = plan.hashed.frames?.common?[address.key]?.reduction
+                if let shortcoming = reduction.flatMap(resolved.planned(metric).shortcoming) {
+                    reason = shortcoming
+                } else if frames < demands.frames {
                     reason = "needs \(demands.frames) frames"
                 } else if min(header.width, header.height) < side {
                     reason = "needs \(side)×\(side) pixels"
                 } else {
                     let seeds = video.path == nil ? max(1, plan.variants[position].seeds.count) : 1
-                    vectors += seeds * (metric.descriptor.takesImages ? frames : 1)
+                    vectors +=
+                        seeds * (metric.descriptor.takesImages ? reduction?.result.frames ?? frames : 1)
                 }
             }
             if vectors < demands.vectors { return reason }

@@ -61,7 +61,7 @@ extension PlanResolver {
             testSet: testSet, selection: selection,
             weights: configuration.metricWeights(on: testSet.definition),
             finished: finished, references: references, matching: matching,
-            files: testSet.files, notes: finished.summary.map(Note.routine),
+            files: testSet.files, notes: [Note](texts: finished.summary, facts: finished.facts),
             groups: RunSources.groups(of: samples))
         sources.files?.select(samples.count)
         sources.notes += ((testSet as? DatasetTestSet)?.notes ?? []).map(Note.routine)
@@ -228,7 +228,8 @@ extension PlanResolver {
             models: variants, listed: all.map(\.found) + found.excluded, all: table.rows.filter(\.hasSample),
             selected: VideoTable(rows.filter { selected.contains($0.sample.id) }),
             summary: summary + [advice].compactMap(\.self)
-                + rows.map(\.model).uniqued().compactMap(firstFrameCheck.noteOnRedrawing))
+                + rows.map(\.model).uniqued().compactMap(firstFrameCheck.noteOnRedrawing),
+            facts: found.files.typedNotes.facts)
     }
 
     /// Whether a model lacks videos of the selected samples and also has unmatched files, which may be the missing ones under

@@ -53,6 +53,8 @@ struct FinishedVideos {
     var selected = VideoTable([])
     /// The lines that tell the user how the videos were matched and checked.
     var summary: [String] = []
+    /// What those lines say about the meaning of the scores.
+    var facts: [ScoreFact] = []
 
     mutating func append(_ other: FinishedVideos) {
         models += other.models
@@ -60,6 +62,7 @@ struct FinishedVideos {
         all += other.all
         selected.rows += other.selected.rows
         summary += other.summary
+        facts += other.facts
     }
 }
 

@@ -102,12 +102,15 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var defaultMetrics: DefaultMetrics?
         /// The note that names the metrics that were left out, with the reasons.
         package var omittedMetrics: String?
+        /// The names of the metrics that `--protocol common` would make impossible, for the advice to use it.
+        package var metricsLostToCommon: [String]?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
 
         private enum CodingKeys: String, CodingKey {
             case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage, originals,
-                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics, squeezingVariants
+                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics, squeezingVariants,
+                metricsLostToCommon
         }
 
         /// The facts that change the meaning of scores.

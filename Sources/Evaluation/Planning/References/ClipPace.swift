@@ -53,6 +53,12 @@ enum ClipPace: Sendable, Equatable {
         self = .stride(real.rate(over: video) ?? 1)
     }
 
+    /// Returns the pace that a ratio of frame rates gives, or this one if it agrees with it or if the ratio is unknown.
+    func following(_ ratio: Double?) -> ClipPace {
+        guard let ratio, self == .open || FrameSelection.areDifferent(step, ratio) else { return self }
+        return .stride(ratio)
+    }
+
     /// The stride as a number. It is 1 for `open`, which is the stride that a control then gets.
     var step: Double {
         switch self {

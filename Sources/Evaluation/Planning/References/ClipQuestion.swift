@@ -173,12 +173,13 @@ extension ClipQuestion {
             let cause = hasRates ? "have another frame rate" : "a frame rate is unknown"
             let evidence = "the reference videos are longer and \(cause), so the stride has to be stated"
             let any = Self.option(.referenceStride, "N", names) + " if one frame spans N real frames"
+            // A rival that kept its stride would be compared with other frames, so alignment by time is for all.
             if let fit {
-                return
-                    "\(evidence). The frames fit \(fit.text); add \(fit.options(names)) for that, or \(any)"
+                let options = fit.options(fit.stride == .byTime && fit.offset == nil ? [] : names)
+                return "\(evidence). The frames fit \(fit.text); add \(options) for that, or \(any)"
             }
             let consecutive = Fit(stride: .frames(1)).options(names) + " for consecutive frames"
-            let byTime = hasRates ? "\(Fit(stride: .byTime).options(names)) if both rates are right, " : ""
+            let byTime = hasRates ? "\(Fit(stride: .byTime).options([])) if all rates are right, " : ""
             return "\(evidence). Add \(byTime)\(consecutive), or \(any)"
         case .otherTiming(let fit, let current):
             return "the frames fit the reference videos at \(fit.text), not at \(current.text). Add "

@@ -114,7 +114,32 @@ extension ClipTable {
         /// Real frames per frame of the reduced video; nil without a reduction. It is rounded to two decimals, because
         /// each variant arrives at it from other factors.
         func reducedStride(of sample: String) -> Double? {
-            reductions[sample].map { (100 * clipPace(of: sample).step * $0.step).rounded() / 100 }
+            reductions[sample].map {
+                (100 * ($0.reference?.step ?? clipPace(of: sample).step * $0.step)).rounded() / 100
+            }
+        }
+
+        /// The real frame that the reduced video starts with.
+        func reducedOffset(of sample: String) -> Int {
+            guard let reduction = reductions[sample] else { return rule.offset }
+            let skipped = Double(reduction.sourceFrame(of: 0)) * clipPace(of: sample).step
+            return reduction.reference?.first ?? rule.offset + Int(skipped.rounded())
+        }
+
+        /// Returns the real frames that paired metrics score a video against, counted from the input image. It is nil if they do
+        /// not use these clips.
+        package func scoredFrames(of sample: String, _ selection: FrameSelection, length: Int) -> [Int]? {
+            guard cuts.areCutAlready != true, let source = cuts.sources[sample], var video = formats[sample]
+            else { return nil }
+            video.frames = length
+            var selection = selection
+            if rule.offset != 0 { selection.offset = rule.offset }
+            let step = cuts.pace(of: sample, variantIndex: variantIndex, video: video).step
+            let available = (source.header?.frames ?? .max) - source.inputFrame
+            return FramePairing(selection, step: step)
+                .scoredReferenceFrames(inVideoOf: length, reducedBy: selection.reduction).filter {
+                    $0 < available
+                }
         }
 
         /// The number of the video's frames that the clip has to cover.
@@ -206,13 +231,15 @@ extension ClipTable.VariantClips {
             Set(values).count == 1 ? values[0] : nil
         }
         let results = reductions.values.map(\.result)
-        let strides = reductions.keys.filter { !isOpen($0) }.compactMap { reducedStride(of: $0) }
+        // The stride of a script that declares no format is known only with its videos.
+        let known = reductions.keys.filter { !isOpen($0) && (formats[$0] != nil || rule.stride != nil) }
+        let strides = known.compactMap { reducedStride(of: $0) }
 
         var cut = ClipCut.uncut
         cut.frames = commonValue(results.map(\.frames))
         cut.width = commonValue(results.map(\.width))
         cut.height = commonValue(results.map(\.height))
-        cut.offset = rule.offset
+        cut.offset = reductions.keys.map(reducedOffset).min() ?? rule.offset
         cut.window = .crop
         if let stride = commonValue(strides) {
             cut.pace = .stride(stride)

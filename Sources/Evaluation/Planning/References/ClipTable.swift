@@ -106,16 +106,22 @@ package struct ClipTable {
     }
 
     /// Returns the variant whose clip this variant uses. Variants whose reduced clips have the same stride and offset share one,
-    /// so that they are compared with the very same pixels. They take the clip whose frames are spaced most evenly.
+    /// so that they are compared with the very same pixels. They take the clip whose frames are spaced most evenly, and
+    /// of several the largest, whatever the order of the variants.
     private func variantProvidingClip(of sample: String, to variantIndex: Int, among known: [Int]) -> Int {
         let variantClips = models[variantIndex]
         guard let stride = variantClips.reducedStride(of: sample) else { return variantIndex }
         let withSameTiming = known.filter { index in
             models[index].reducedStride(of: sample) == stride
-                && models[index].rule.offset == variantClips.rule.offset
+                && models[index].reducedOffset(of: sample) == variantClips.reducedOffset(of: sample)
         }
-        func unevenness(_ index: Int) -> Double { models[index].reductions[sample]?.unevenness ?? 0 }
-        return withSameTiming.min { unevenness($0) < unevenness($1) } ?? variantIndex
+        func rank(_ index: Int) -> (Double, Double, Int, String) {
+            guard let reduction = models[index].reductions[sample] else { return (.infinity, 0, 0, "") }
+            let pixels = reduction.window.width * reduction.window.height
+            let rest = "\(reduction.id) \(reduction.source) \(models[index].fit?.rawValue ?? "")"
+            return (reduction.unevenness, reduction.start ?? 0, -pixels, rest)
+        }
+        return withSameTiming.min { rank($0) < rank($1) } ?? variantIndex
     }
 }
 

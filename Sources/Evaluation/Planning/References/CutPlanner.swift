@@ -44,23 +44,9 @@ struct CutPlanner {
     mutating func plan(_ files: [String: String], _ variants: PlannedVariants, needsClips: Bool) throws
         -> Result?
     {
-        var real: [String: CutRules.Source] = [:]
-        let needsLengths = (needsClips || areGivenApart) && !files.isEmpty
-        let demands = needsLengths ? try demands(of: variants) : nil
-        _ = try PlanningProgress.map(sources.samples, "opening reference video") { sample in
-            guard let path = files[sample.id] else { return }
-            real[sample.id] = try source(of: sample, at: path, demands)
+        guard var cuts = try statedCuts(files, variants, needsLengths: needsClips || areGivenApart) else {
+            return nil
         }
-        // A broken image in a test set of images is listed as a video.
-        guard real.values.contains(where: { $0.header != nil }) else { return nil }
-
-        // All variants count, so that selecting some of them changes no clip.
-        let rules = rules(of: variants.all, realLengths: Set(real.values.compactMap(\.header?.frames)))
-        var cuts = CutRules(
-            rules: variants.variants.compactMap { rules[$0.variant.id] }, sources: real,
-            crop: frames.shared.referenceCrop,
-            isImplied: sources.references.videos.isEmpty
-                && sources.samples.allSatisfy { $0.reference == nil })
         guard areGivenApart, !sources.scoresRealClips else { return Result(cuts: cuts, files: files) }
 
         // A moment is a time range within a file.
@@ -78,6 +64,30 @@ struct CutPlanner {
             cuts.areCutAlready = true
         }
         return Result(cuts: cuts, files: files)
+    }
+
+    /// Returns the rules whether or not any video needs cutting; nil without a readable real video.
+    mutating func statedCuts(_ files: [String: String], _ variants: PlannedVariants, needsLengths: Bool)
+        throws
+        -> CutRules?
+    {
+        var real: [String: CutRules.Source] = [:]
+        let demands = needsLengths && !files.isEmpty ? try demands(of: variants) : nil
+        _ = try PlanningProgress.map(sources.samples, "opening reference video") { sample in
+            guard let path = files[sample.id] else { return }
+            real[sample.id] = try source(of: sample, at: path, demands)
+        }
+        // A broken image in a test set of images is listed as a video.
+        guard real.values.contains(where: { $0.header != nil }) else { return nil }
+        for sample in frames.samplesPairedByTime ?? [] { real[sample]?.isPairedByTime = true }
+
+        // All variants count, so that selecting some of them changes no clip.
+        let rules = rules(of: variants.all, realLengths: Set(real.values.compactMap(\.header?.frames)))
+        return CutRules(
+            rules: variants.variants.compactMap { rules[$0.variant.id] }, sources: real,
+            crop: frames.shared.referenceCrop,
+            isImplied: sources.references.videos.isEmpty
+                && sources.samples.allSatisfy { $0.reference == nil })
     }
 
     /// The stride and length that one variant's clips may need from a real video.

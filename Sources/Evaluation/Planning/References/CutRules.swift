@@ -57,8 +57,10 @@ package struct CutRules: Sendable, Hashable, Codable {
         package var inputFrame: Int
         /// The format after the user's crop, or nil if the video cannot be read.
         package var header: VideoHeader?
+        /// True if the common protocol pairs the videos by time, unless their stride is stated.
+        var isPairedByTime: Bool?
 
-        private enum CodingKeys: String, CodingKey { case content, inputFrame, header }
+        private enum CodingKeys: String, CodingKey { case content, inputFrame, header, isPairedByTime }
     }
 
     /// The rule of each variant, by its index.
@@ -95,7 +97,8 @@ package struct CutRules: Sendable, Hashable, Codable {
         if let stride = rule.stride { return .stride(stride) }
         guard let video, let source = sources[sample], let real = source.header else { return .stride(1) }
         guard rule.strideOrigin == .videos else { return ClipPace(followingRatesOf: video, in: real) }
-        return ClipPace(of: video, in: real, inputFrame: source.inputFrame, offset: rule.offset)
+        let inferred = ClipPace(of: video, in: real, inputFrame: source.inputFrame, offset: rule.offset)
+        return source.isPairedByTime == true ? inferred.following(real.rate(over: video)) : inferred
     }
 
     /// Returns the clip without a format, or nil for a sample without a real video.

@@ -22,7 +22,8 @@ extension PlanResolver {
     ///
     /// 1. `FramePlanner` applies the user's frame options.
     /// 2. `ReferenceLinks` finds each sample's real video.
-    /// 3. `CutPlanner` decides the cuts: which frames and pixels of that video form its reference clip.
+    /// 3. `CutPlanner` decides the cuts: which frames and pixels of that video form its reference clip. The common protocol needs
+    ///    their strides and offsets first, and then changes the videos that they are cut for.
     /// 4. With `--real-clips`, those clips become a further variant, which is scored like a model.
     /// 5. `VideoPairs` aligns each video with its clip, and asks the user if the alignment is in doubt.
     func clips(
@@ -32,6 +33,12 @@ extension PlanResolver {
         var variants = variants
         var frames = try FramePlanner(sources, variants, samples, configuration, host: host)
         var links = try ReferenceLinks(sources, samples, frames, configuration)
+        if configuration.usesCommonProtocol {
+            var planner = CutPlanner(sources, frames, configuration)
+            let stated = try planner.statedCuts(links.files, variants, needsLengths: true)
+            try frames.planCommonProtocol(
+                variants.variants, samples, sources, cuts: stated, configuration, host: host)
+        }
         var planner = CutPlanner(sources, frames, configuration)
         let readsClips = sources.selection.reads(.realClip) || sources.selection.reads(.referenceSet)
         var cuts = try planner.plan(links.files, variants, needsClips: readsClips || sources.scoresRealClips)
@@ -57,6 +64,7 @@ extension PlanResolver {
                 configuration,
                 frames)
         }
+        if readsPairs, let checkedPairs { frames.holdReferenceFrames(of: checkedPairs.alignment) }
         try checkedPairs?.questions.requireAnswers(
             for: Self.named(sources.selection.metrics, in: configuration))
         if cuts == nil, let checkedPairs, checkedPairs.areReferenceSet, checkedPairs.areLinked {

@@ -271,7 +271,7 @@ extension VideoPairs {
 
     /// Returns the cache key of the features of a video together with its clip.
     ///
-    /// - Parameter digest: `FrameView.content` of the video.
+    /// - Parameter digest: `FrameView.pairedContent` of the video.
     package func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
         let real = try file(at: video.key).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
         let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"

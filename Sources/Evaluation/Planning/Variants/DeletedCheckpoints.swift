@@ -137,7 +137,7 @@ struct DeletedCheckpoints {
     private mutating func skip(_ subject: String, because cause: String) {
         // The best checkpoint may be the missing one, so reports say it too.
         let text = "\(subject) no longer exists, and is not compared because \(cause); its videos stay"
-        notes.append(.changingAll(text, brief: "\(subject) is deleted and not compared"))
+        notes.append(.changingAll(text, brief: "the deleted \(subject) is not compared"))
     }
 
     private func omittingVideos(of planned: PlannedVariant, _ samples: [SampleRecord]) throws

@@ -42,11 +42,14 @@ extension StoredRun {
             to: metric.readInputs + (variant.kind == .generated ? [.prompt, .firstFrame] : []))
         let selection = plan.frameSelection(of: asPlanned(video), for: metric)
         var conditions = format(of: video, selection)
-        if let reduction = selection.reduction, metric.isBiased(byUnevenness: reduction.unevenness) {
+        if let reduction = selection.reduction, metric.isBiased(by: reduction) {
             conditions.unevenStep = reduction.step
         }
         conditions.values[.resampling] = selection.reduction?.resamplingText
         conditions.cut = cut(of: metric, variantIndex: video.variantIndex)
+        if metric.reading == .referencePixels {
+            conditions.referenceFrames = referenceFrames(of: video, selection)
+        }
         Self.addFrameOptions(selection, to: &conditions)
         conditions.values[.images] = read.image
         conditions.values[.prompts] = read.prompt
@@ -57,6 +60,20 @@ extension StoredRun {
         conditions.run = referenceOfScores
         conditions.ownSample = ownSample
         return conditions
+    }
+
+    /// The real frames that a paired metric has scored a video against; nil if the plan does not tell.
+    private func referenceFrames(of video: RunVideo, _ selection: FrameSelection) -> [Int]? {
+        guard let length = selection.timing?.frames ?? video.file?.frames else { return nil }
+        let sample = asPlanned(video).sample
+        if let frames = referenceClips?.models[video.variantIndex].scoredFrames(
+            of: sample, selection, length: length)
+        {
+            return frames
+        }
+        // Uncut references are read at the stated stride, or frame by frame.
+        guard plan.hashed.frames?.common == nil, selection.alignment != .time else { return nil }
+        return FramePairing(selection).scoredReferenceFrames(inVideoOf: length, reducedBy: nil)
     }
 
     /// Records the options that choose frames and pixels, both as values to compare and as the user would type them. The cut of
@@ -120,10 +137,12 @@ extension StoredRun {
         let original = plan.original(of: asPlanned(video))
         conditions.values[.compression] = compression(of: video)
         conditions.bitsPerPixel = compressions[video.variantIndex]?.bitsPerPixel
+        conditions.metricsLostToCommon = plan.findings.metricsLostToCommon
 
         let step = reduction?.step ?? 1
-        let ownRate = original == nil ? labelledRate(of: video, file) : original?.rate
-        if let rate = frameSelection(of: video).rate ?? ownRate {
+        let rateOfStride = reduction == nil ? nil : plan.commonVideo(asPlanned(video))?.rate
+        let ownRate = rateOfStride ?? (original == nil ? labelledRate(of: video, file) : original?.rate)
+        if let rate = rateOfStride ?? frameSelection(of: video).rate ?? ownRate {
             conditions.values[.rate] = ScoreConditions.text(ofRate: rate / step)
         } else if original == .unknown {
             conditions.values[.rate] = ScoreConditions.unknownRate(of: plan.variants[video.variantIndex].id)
@@ -169,7 +188,9 @@ extension StoredRun {
             video.panel = findings?.panel?.description
             video.percentOfOwnBars = percentOfOwnBars(in: runVideo)
             video.hiddenFlicker = (findings?.hiddenFlicker ?? 0) / flickerMargin
-            video.isSqueezed = plan.findings.squeezingVariants?.contains(runVideo.variantIndex) == true
+            video.isSqueezed =
+                plan.findings.squeezingVariants?.contains(runVideo.variantIndex) == true
+                || (file.traits.contains(.squeezesInput) && plan.commonVideo(asPlanned(runVideo)) == nil)
             video.isCropped = selection.crop != nil
             let misnamed = plan.findings.misnamedSamples?[runVideo.variantIndex] ?? []
             video.isMisnamed = misnamed.contains(ownNames[runVideo.sample] ?? runVideo.sample)
@@ -256,6 +277,7 @@ extension FrameSelection {
         selection.referenceCrop = nil
         selection.referenceFit = nil
         selection.timing = nil
+        selection.reduction?.reference = nil
         if offset == 0 { selection.offset = nil }
         if lastConditioningFrames == 0 { selection.lastConditioningFrames = nil }
         if conditioningFrames == 1, selection.offset == nil { selection.conditioningFrames = nil }
@@ -280,8 +302,11 @@ extension FrameReduction {
 }
 
 extension MetricInfo {
-    /// Motion smoothness expects each frame halfway between its neighbours, so it notices any uneven step.
-    fileprivate func isBiased(byUnevenness unevenness: Double) -> Bool {
+    /// Motion smoothness expects each frame halfway between its neighbours, so it notices any uneven step. A paired metric
+    /// notices any frame that lies beside its time.
+    fileprivate func isBiased(by reduction: FrameReduction) -> Bool {
+        let unevenness = reduction.unevenness
+        if reading == .referencePixels { return reduction.missesTimes }
         if frameLayout?.axes.values.contains(.oddFrames) == true { return unevenness > 0 }
         return unevenness > FrameReduction.slightUnevenness && traits.quantity == .pixelChange
     }

@@ -16,6 +16,7 @@ final class InputImages {
         var png: [UInt8]
         /// A grey copy, for comparing the image with the first frames of its videos.
         var grey: GreyImage
+        var size: SceneView.Size
     }
 
     private struct State {
@@ -39,13 +40,22 @@ final class InputImages {
 
     func png(of video: RunVideo) throws -> [UInt8] { try prepared(for: video).png }
 
-    /// Whether the first frame of a generated video has nothing to do with its input image.
-    func isMissed(by generated: GeneratedVideo, of video: RunVideo) -> Bool {
+    /// Says whether the first frame of a generated video has nothing to do with its input image, or squeezes it.
+    func traits(of generated: GeneratedVideo, _ video: RunVideo) -> [FileTrait] {
         // A file that cannot be read any more fails when it is scored.
         let frame =
             generated.frames.first ?? generated.file.flatMap { try? VideoReader(path: $0.path).next() }
-        guard let frame, let input = try? prepared(for: video).grey else { return false }
-        return input.isUnlike(GreyImage(frame))
+        guard let frame, let input = try? prepared(for: video) else { return [] }
+        if input.grey.isUnlike(GreyImage(frame)) { return [.missesInput] }
+        guard input.size.hasOtherShape(than: .init(of: frame)), let image = try? image(of: video) else {
+            return []
+        }
+        return SceneView.isSqueezed(image, into: frame) ? [.squeezesInput] : []
+    }
+
+    private func image(of video: RunVideo) throws -> RGBImage {
+        let sample = run.sample(video)
+        return try decoder.firstFrame(of: sample.sample, in: run.resolved.testSet, hash: sample.imageHash)
     }
 
     private func prepared(for video: RunVideo) throws -> Prepared {
@@ -56,10 +66,9 @@ final class InputImages {
         }
         return try entry.image.withLock { known in
             if let known { return known }
-            let sample = run.sample(video)
-            let image = try decoder.firstFrame(
-                of: sample.sample, in: run.resolved.testSet, hash: sample.imageHash)
-            let prepared = Prepared(png: PNGWriter.encode(image), grey: GreyImage(image))
+            let image = try image(of: video)
+            let prepared = Prepared(
+                png: PNGWriter.encode(image), grey: GreyImage(image), size: .init(of: image))
             known = prepared
             keep(video.sample, size: prepared.png.count)
             return prepared

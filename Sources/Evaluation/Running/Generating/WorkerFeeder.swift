@@ -166,7 +166,7 @@ final class WorkerFeeder {
             try files.run.store.save(generator.code)
             for assumption in video.assumptions { files.share.tellOnce(.warning(assumption.warning)) }
             video.seconds[ExternalGenerator.id] = delivered.times.generating
-            let traits: [FileTrait] = images.isMissed(by: video, of: runVideo) ? [.missesInput] : []
+            let traits = images.traits(of: video, runVideo)
             try files.keep(
                 video, of: runVideo, at: path, times: delivered.times, peakMemory: nil, traits: traits)
         } cleanUp: {

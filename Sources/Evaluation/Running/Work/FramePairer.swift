@@ -25,7 +25,7 @@ final class FramePairer {
 
     /// Prepares the pairing. Errors of the clip are thrown only when it is read, so that they affect only the paired metrics.
     ///
-    /// - Parameter content: `FrameView.content` of the video.
+    /// - Parameter content: `FrameView.pairedContent` of the video.
     init(_ video: VideoPairs.Video, content: String, in pairs: VideoPairs, _ decoder: GuardedDecoder) {
         matchesLength = pairs.fitting.matchesLength
         do {
@@ -54,8 +54,9 @@ final class FramePairer {
     /// - Throws: `MediaError` for a file that cannot be read, `MetricError.unlikeClips` for frames of another size.
     func joined(to frame: RGBImage) throws -> RGBImage? {
         defer { framesSeen += 1 }
-        let numberInFile = reduced?.reduction.sourceFrame(of: framesSeen) ?? framesSeen
-        guard let number = pairing.referenceFrame(for: numberInFile) else { return nil }
+        guard let number = pairing.referenceFrame(for: framesSeen, reducedBy: reduced?.reduction) else {
+            return nil
+        }
         if reader == nil { reader = try open() }
         guard let found = try reader?.frame(spec.inputFrame + number) else { return nil }
         var real = try fitted(found, to: reduced?.firstFrame ?? frame)

@@ -98,7 +98,7 @@ package struct VideoScorer {
 
     private func pairer(of video: RunVideo, content: String) -> FramePairer? {
         guard let pairs = resolved.pairs else { return nil }
-        let seen = resolved.plan.view(of: video).content(content)
+        let seen = resolved.plan.view(of: video).pairedContent(content)
         return FramePairer(run.inputs.video(video), content: seen, in: pairs, reader.decoder)
     }
 
@@ -174,7 +174,9 @@ package struct VideoScorer {
             sample: sample, metadata: pass.metadata, frames: frames,
             image: try imageFeatures(uncached.flatMap(\.imageFeatures), of: sample, video, pass, at: path),
             prompt: try reader.features(uncached.flatMap(\.promptFeatures), ofTextsIn: video.inputs))
-        if let pairing = resolved.pairs?.pairing(of: run.inputs.video(runVideo)), pairing != FramePairing() {
+        if let pairing = resolved.pairs?.pairing(of: run.inputs.video(runVideo)),
+            pairing != FramePairing() || pass.view.reduction?.start != nil
+        {
             features.scoredPairs = pairing.scoredPairs(
                 inVideoOf: pass.file.frames ?? 0, reducedBy: pass.view.reduction)
         }

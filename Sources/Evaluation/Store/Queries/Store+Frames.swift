@@ -76,9 +76,17 @@ package struct FrameReading: Sendable, Hashable {
         seed = video.seed
         crop = selection.storedCrop(image: image)
         rate = selection.scoredRate
-        let step = selection.reduction?.step ?? 1
-        pairStart = (pairing.pairStart / step).rounded(.up)
-        pairSpacing = max(1, pairing.pairSpacing / step)
+        guard let reduction = selection.reduction else {
+            pairStart = pairing.pairStart.rounded(.up)
+            pairSpacing = pairing.pairSpacing
+            return
+        }
+        // Every kept frame is paired, from the first one that the reference has.
+        let unpaired = (0..<reduction.result.frames).prefix {
+            pairing.referenceFrame(for: $0, reducedBy: reduction) == nil
+        }
+        pairStart = Double(unpaired.count)
+        pairSpacing = 1
     }
 
     fileprivate init(_ row: Row) {

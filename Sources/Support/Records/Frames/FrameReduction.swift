@@ -1,6 +1,6 @@
 /// Describes how `--protocol common` reduces a video to the length, frame rate and size that all videos of its sample can have.
 ///
-/// It applies after any crop, and to the reference frames of the video too. No frame is repeated, interpolated or enlarged.
+/// It applies after any crop, and to the reference frames of the video too. No frame is interpolated or enlarged.
 package struct FrameReduction: Sendable, Hashable, Codable {
     /// The size and length of a video.
     package struct Format: Sendable, Hashable, Codable {
@@ -14,6 +14,30 @@ package struct FrameReduction: Sendable, Hashable, Codable {
             self.width = width
             self.height = height
             self.frames = frames
+        }
+    }
+
+    /// The frames of the reference video at the times of the result, counted from the input image. One may be taken twice.
+    package struct ReferenceFrames: Sendable, Hashable, Codable {
+        package var first: Int
+        package var step: Double
+        /// The reference's last frame, if a later one would be nearer to the last time.
+        package var last: Int?
+
+        package init(first: Int, step: Double) {
+            self.first = first
+            self.step = step
+        }
+
+        /// Returns nil for a time before the reference begins.
+        package func number(for frame: Int) -> Int? {
+            let number = min(first + Int((Double(frame) * step).rounded()), last ?? .max)
+            return number >= 0 ? number : nil
+        }
+
+        /// Identifies the frames in the keys of paired metrics.
+        package var id: String {
+            "reference from \(first) at step \(step)" + (last.map { " to \($0)" } ?? "")
         }
     }
 
@@ -35,8 +59,14 @@ package struct FrameReduction: Sendable, Hashable, Codable {
     package var window: FrameCrop.Window
     /// Whether the result is blurred slightly. Scaling smooths a video, which would favour it over one that needs no scaling.
     package var isSoftened: Bool
+    /// The first time of the result, in frames of the source; nil for 0. It is later if a rival has a larger offset.
+    package var start: Double?
+    /// It is nil if each kept frame has the reference frame that it would have without the reduction.
+    package var reference: ReferenceFrames?
 
-    private enum CodingKeys: String, CodingKey { case source, result, step, rate, window, isSoftened }
+    private enum CodingKeys: String, CodingKey {
+        case source, result, step, rate, window, isSoftened, start, reference
+    }
 
     package init(
         source: Format, result: Format, step: Double, rate: Double, window: FrameCrop.Window, isSoftened: Bool
@@ -49,17 +79,22 @@ package struct FrameReduction: Sendable, Hashable, Codable {
         self.isSoftened = isSoftened
     }
 
-    package var changesNothing: Bool { source == result && step == 1 && !isSoftened }
+    package var changesNothing: Bool { source == result && step == 1 && !isSoftened && reference == nil }
 
     package var dropsFrames: Bool { result.frames < source.frames }
 
+    /// Whether some kept frames lie beside the common times, and so beside their reference frames.
+    package var missesTimes: Bool { unevenness > 0 || start?.rounded() != start }
+
+    private var firstFrame: Int { Int(start?.rounded() ?? 0) }
+
     /// The number that a frame of the result has in the source.
-    package func sourceFrame(of frame: Int) -> Int { Int((Double(frame) * step).rounded()) }
+    package func sourceFrame(of frame: Int) -> Int { firstFrame + Int((Double(frame) * step).rounded()) }
 
     /// Whether the result has this frame of the source.
     package func keeps(sourceFrame number: Int) -> Bool {
-        let nearest = Int((Double(number) / step).rounded())
-        return nearest < result.frames && sourceFrame(of: nearest) == number
+        let nearest = Int((Double(number - firstFrame) / step).rounded())
+        return (0..<result.frames).contains(nearest) && sourceFrame(of: nearest) == number
     }
 
     /// The length of the source up to the last frame that is kept.
@@ -92,6 +127,6 @@ package struct FrameReduction: Sendable, Hashable, Codable {
     /// views read from it.
     package var id: String {
         "\(result.frames) frames at step \(step) and \(rate) fps, \(window) to \(result.width)x\(result.height)"
-            + (isSoftened ? ", softened" : "")
+            + (isSoftened ? ", softened" : "") + (start == nil ? "" : ", from frame \(firstFrame)")
     }
 }

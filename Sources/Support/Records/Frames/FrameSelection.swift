@@ -60,6 +60,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
         result.rate = rate
         result.crop = crop
         result.reduction = reduction
+        result.reduction?.reference = nil
         result.timing = timing
         // A metric that compares whole sets, such as FVD, reads reference videos, but pairs no frames.
         if inputs.contains(.referenceSet) {
@@ -74,6 +75,7 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     package var text: String {
         var words = options.map { "\($0.option.flag) \($0.value)" }
         if let reduction { words.append("\(FrameReduction.option) (\(reduction.id))") }
+        if let reference = reduction?.reference { words.append(reference.id) }
         if let timing { words += ["at \(timing.rate) fps", timing.id].compactMap(\.self) }
         return words.joined(separator: " ")
     }
@@ -222,6 +224,16 @@ package struct FramePairing: Sendable, Hashable {
         return number >= 0 ? number : nil
     }
 
+    /// The reference frame of a frame that metrics see; nil if it is not compared.
+    ///
+    /// - Parameter index: counts only the frames that `reduction` keeps.
+    package func referenceFrame(for index: Int, reducedBy reduction: FrameReduction?) -> Int? {
+        guard let common = reduction?.reference else {
+            return referenceFrame(for: reduction?.sourceFrame(of: index) ?? index)
+        }
+        return common.number(for: index)
+    }
+
     /// How many frames the reference needs for a video of this length.
     package func neededFrames(forVideoOf frames: Int) -> Int {
         ((0..<frames).reversed().lazy.compactMap(referenceFrame).first ?? 0) + 1
@@ -241,11 +253,28 @@ package struct FramePairing: Sendable, Hashable {
     /// - Parameter reduction: only the frames that it keeps are paired.
     package func scoredPairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction? = nil) -> Range<Int>
     {
-        let kept = (0..<frames).filter { reduction?.keeps(sourceFrame: $0) ?? true }
-        let paired = kept.filter { referenceFrame(for: $0) != nil }
-        let start = paired.count { $0 < skippedFrames }
-        let end = paired.count { $0 < frames - (selection.lastConditioningFrames ?? 0) }
+        let pairs = pairs(inVideoOf: frames, reducedBy: reduction)
+        let start = pairs.count { $0.frame < skippedFrames }
+        let end = pairs.count { $0.frame < frames - (selection.lastConditioningFrames ?? 0) }
         return start..<max(start, end)
+    }
+
+    /// The reference frames that a paired metric scores a video of this length against.
+    package func scoredReferenceFrames(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [Int] {
+        let scored = scoredPairs(inVideoOf: frames, reducedBy: reduction)
+        return pairs(inVideoOf: frames, reducedBy: reduction)[scored].map(\.reference)
+    }
+
+    private func pairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [(
+        frame: Int, reference: Int
+    )] {
+        (0..<(reduction?.result.frames ?? frames)).compactMap { index in
+            let frame = reduction?.sourceFrame(of: index) ?? index
+            guard frame < frames, let reference = referenceFrame(for: index, reducedBy: reduction) else {
+                return nil
+            }
+            return (frame, reference)
+        }
     }
 
     /// Identifies the pixels that are compared, in keys of features and scores. It is empty for the default, so that
