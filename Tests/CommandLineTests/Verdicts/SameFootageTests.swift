@@ -117,7 +117,7 @@ struct SameFootageTests {
             """
             import shutil
             from i2vbench_worker import serve
-            serve(lambda request: shutil.copy(f"made/{request['prompt']}.mkv", request["output"] + ".mkv"), fps=8)
+            serve(lambda request: shutil.copy(f"made/{request['prompt']}.mkv", request["output"] + ".mkv"), name="ours", fps=8)
             """, to: "model.py")
         let sweep = ["sweep", "set", "--model", "model.py,rival", "--metrics", "flicker", "--lossless"]
         let verdicts = try [sweep, sweep + ["--protocol", "common"]].map { words in
