@@ -135,9 +135,10 @@ def main(program, inputs):
     report.expect("images-only.npz", "vectors of FID", 64, images.sets["fid@inception-2015"]["count"])
 
     vfr = score("vfr.webm")
-    report.values("vfr.webm", [0.991075], vfr.values())
+    # The 29 steps between its stored frames give 0.991075. Held frames make them 57, with the same sum of changes.
+    report.values("vfr.webm", [1 - (1 - 0.991075) * 29 / 57], vfr.values())
     thinned = score("vfr.webm", "--weights", "demo", metrics="dynamic_degree", folder="vfr-thinned")
-    report.says("vfr.webm", ["variable|varies"], thinned.text)
+    report.says("vfr.webm", ["held"], thinned.text)
 
     again = score("webp", "--verbose", folder="webp")
     report.values("webp, twice", TOYS[:3], again.values())

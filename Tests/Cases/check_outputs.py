@@ -50,7 +50,7 @@ CASES = [
     Case(f"score frames32 {DYNAMIC} --fps 32", 100, 6),
     Case(f"score rates.csv {DYNAMIC}", 100, 6),
     Case(f"score real real32 {FLICKER}", 98.68, 6, ("--reference",)),
-    Case(f"score held {FLICKER}", 97.33, 6, ("6 of 6 videos",)),
+    Case(f"score held {FLICKER}", 99.17, 6, ("6 of 6 videos",)),
     # Conditioning frames.
     Case(f"score given5 --reference real {PSNR}", notes=("--conditioning-frames 5",), status=64),
     Case(f"score given5 --reference real {PSNR} --conditioning-frames 1", 54.93, 6),

@@ -209,8 +209,7 @@ extension ExternalGenerator {
 
         let ofFile = isKept ? reader.properties.frameRate?.value : nil
         let found = ofFile ?? delivered.receipt.framesPerSecond
-        if knowsFrameRate, let wanted = description.fps, let found, FrameSelection.areDifferent(wanted, found)
-        {
+        if let wanted = expectedRate, let found, FrameSelection.areDifferent(wanted, found) {
             throw wrong(String(format: "%.4g fps", wanted), String(format: "%.4g", found))
         }
         let stated = found ?? description.fps

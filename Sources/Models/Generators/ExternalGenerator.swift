@@ -125,6 +125,16 @@ package final class ExternalGenerator: VideoGenerator {
         original != nil || description.fps != nil && (description.guessedFps != true || options["fps"] != nil)
     }
 
+    /// The options with which the diffusers adapter, and scripts like it, replace the rate that they declare.
+    private static let rateOptions = ["fps", "frame_rate", "target_fps"]
+
+    /// The rate that its videos must have; nil if it is unknown.
+    var expectedRate: Double? {
+        guard knowsFrameRate else { return nil }
+        let given = Self.rateOptions.compactMap { options[$0].flatMap { Double($0.text) } }
+        return given.first ?? description.fps
+    }
+
     package var declaredFit: String? { description.imageFit }
 
     private static func settings(of worker: Worker, options: [String: String], range: FloatRange?)
@@ -204,7 +214,7 @@ package final class ExternalGenerator: VideoGenerator {
         }
         abilities.frameStride = frameStride
         if let frames = description.frames, let width = description.width, let height = description.height,
-            let pace = description.fps
+            let pace = expectedRate ?? description.fps
         {
             abilities.format = VideoFormat(
                 frames: frames, width: width, height: height, framesPerSecond: pace)

@@ -255,6 +255,8 @@ struct ExcusedFormatTests {
         #expect(try Tool.run(sweep, in: footage.project.path("")).status != 0)
         try footage.writeScript(declaring: "fps=24")
         try footage.project.run(sweep)
+        try footage.writeScript(declaring: "fps=8, options={'fps': 8}")
+        try footage.project.run(sweep + ["--generator-option", "fps=24"])
     }
 
     @Test(arguments: [(10.0, "b"), (30.0, withheld)])
