@@ -96,6 +96,8 @@ package struct ConditionDifference: Sendable, Hashable, Codable {
     var hasEqualLengths = false
     /// For reference clips: whether the videos have one format, so that one way of pairing would give them the same clips.
     var hasOnlyOtherStride = false
+    /// For frames: whether the common protocol has found no times at which both videos have a frame.
+    var hasUnevenSteps = false
     /// See `ScoreConditions.metricsLostToCommon`.
     var metricsLostToCommon: [String]?
 

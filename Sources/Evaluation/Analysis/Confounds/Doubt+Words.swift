@@ -29,7 +29,7 @@ extension Doubt {
             caveat.doubt.map { found in
                 var doubt = found
                 // Advice that has been followed is not given again.
-                if hasCommonProtocol, doubt.kind.isFormat || doubt.kind == .frames {
+                if hasCommonProtocol, doubt.kind.isFormat {
                     doubt.remedy = "accept the difference with --allow \(doubt.kind.rawValue)"
                 }
                 return Entry(

@@ -49,6 +49,8 @@ package struct Doubt: Sendable, Hashable {
         remedy =
             switch kind {
             case _ where kind.isFormat: Self.remedy(forFormat: difference, of: suspect, other: other)
+            // A verdict would favour the model whose frames lie on the common times.
+            case .frames where difference.hasUnevenSteps: nil
             case .frames where values.contains(where: { $0.contains(FrameReduction.option) }):
                 "score the same models with the same options in both experiments, because the common format depends on all of them"
             case .defect: found?.remedy

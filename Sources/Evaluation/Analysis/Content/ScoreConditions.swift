@@ -139,7 +139,9 @@ package struct ScoreConditions: Sendable, Hashable {
         var found = withTrueRate(beside: other).notableDifferencesInValues(
             from: other.withTrueRate(beside: self))
         if unevenStep != other.unevenStep, !found.contains(where: { $0.kind == .frames }) {
-            found.append(ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText))
+            var difference = ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText)
+            difference.hasUnevenSteps = true
+            found.append(difference)
         }
         if !found.contains(where: { $0.kind == .frames || $0.kind == .cut }),
             let difference = differenceOfScoredFrames(from: other)

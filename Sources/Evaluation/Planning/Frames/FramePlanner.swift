@@ -209,12 +209,25 @@ struct FramePlanner: Sendable {
     }
 
     private mutating func takeTimings() throws {
+        let byPath = try timings(of: videos.compactMap(\.path))
+        var timings: [String: FrameSelection.Timing] = [:]
+        for video in videos { timings[video.address.key] = video.path.flatMap { byPath[$0] } }
+        frames.timings = timings.unlessEmpty
+    }
+
+    /// What the times of their frames say about those files whose header says otherwise, by path.
+    private func timings(of paths: [String]) throws -> [String: FrameSelection.Timing] {
         var reader = VideoHeader.Reader(makeDecoder)
         var timings: [String: FrameSelection.Timing] = [:]
-        _ = try PlanningProgress.map(videos.filter { $0.path != nil }, "measuring video") { video in
-            timings[video.address.key] = try video.path.flatMap { try reader.timing(of: $0) }
-        }
-        frames.timings = timings.unlessEmpty
+        _ = try PlanningProgress.map(paths, "measuring video") { timings[$0] = try reader.timing(of: $0) }
+        return timings
+    }
+
+    /// The same for reference videos. Public datasets have constant rates, and too many files to open each for that.
+    func timings(ofReferences paths: [String], in testSet: any TestSet) throws
+        -> [String: FrameSelection.Timing]
+    {
+        testSet.definition.source == .dataset ? [:] : try timings(of: Set(paths).sorted())
     }
 
     /// Records the frame rates in a manifest's column `fps`. A rate that equals the file's own is ignored, so no key changes.

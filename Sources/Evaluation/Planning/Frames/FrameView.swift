@@ -8,6 +8,8 @@ package struct FrameView: Sendable, Equatable {
     private var rate: Double?
     private var crop: FrameCrop?
     private var timing: FrameSelection.Timing?
+    /// `FrameSelection.Timing.id` of a reference video, whose length and rate may be those of a clip.
+    private var holdsOfReference: String?
     /// Takes every n-th frame; nil for all frames.
     private var thinning: FramePairing?
     /// The reduction of `--protocol common`, which is applied after the crop.
@@ -43,12 +45,20 @@ package struct FrameView: Sendable, Equatable {
         thinning = selection.referenceStride.map { FramePairing(step: $0) }
     }
 
+    /// This view of a reference video, with a `content` of its own if the file holds frames.
+    package func withHolds(ofReference path: String, _ decoder: GuardedDecoder) throws -> FrameView {
+        var reader = VideoHeader.Reader { decoder }
+        var view = self
+        view.holdsOfReference = try reader.timing(of: path)?.id
+        return view
+    }
+
     /// Identifies the pixels in the feature cache. Features that depend on the rate have it in their address.
     ///
     /// - Parameter hash: identifies the file's frames.
     package func content(_ hash: String) -> String {
         var changes = (crop.map { " crop \($0)" } ?? "") + (thinning?.id ?? "")
-        if let held = timing?.id { changes += " \(held)" }
+        if let held = timing?.id ?? holdsOfReference { changes += " \(held)" }
         if let reduction { changes += " \(reduction.id)" }
         return changes.isEmpty ? hash : SHA256.hex(of: (hash + changes).utf8)
     }

@@ -3,8 +3,8 @@ import Media
 
 /// Finds the variants that squeeze their input image into their frames, and so show more of the scene than one that crops it.
 ///
-/// A model fits all its images alike, so a few samples tell. Without input images, the video that shows the least of the scene
-/// counts as undistorted. A video whose first frame is redrawn or unrelated tells nothing.
+/// A model fits all its images alike, so a few samples tell. Without input images, the proportions that most videos share count
+/// as undistorted, and in a tie those of the video that shows the least of the scene. A video whose first frame is redrawn or unrelated tells nothing.
 struct SqueezeSurvey {
     private var squeezed: [Int: Int] = [:]
     /// The samples that a variant could have squeezed, by its index.
@@ -66,10 +66,13 @@ struct SqueezeSurvey {
             )
         }
         let recognised = views.filter(\.framing.isRecognised)
-        let tightest = recognised.min {
-            $0.framing.width * $0.framing.height < $1.framing.width * $1.framing.height
+        let ranked = recognised.map { view in
+            (
+                dissenters: recognised.count { SceneView.isNotable($0.distortion / view.distortion) },
+                area: view.framing.width * view.framing.height, distortion: view.distortion
+            )
         }
-        let undistorted = input == nil ? tightest?.distortion ?? 1 : 1
+        let undistorted = input == nil ? ranked.min(by: <)?.distortion ?? 1 : 1
         for view in views {
             count(view.index, distortion: view.framing.isRecognised ? view.distortion / undistorted : 1)
         }

@@ -55,6 +55,7 @@ extension PlanResolver {
         var reference = reference(sources, variants.variants)
         if let cuts { reference.take(cuts.files, of: sources.samples) }
         let testSet = sources.testSet
+        if sources.selection.reads(.referenceSet) { try reference.takeTimings(frames, testSet) }
         let readsPairs = sources.selection.reads(.realClip)
         let mayCutSet = !testSet.definition.prescribesClips && testSet.definition.source != .procedural
         var checkedPairs: VideoPairs?

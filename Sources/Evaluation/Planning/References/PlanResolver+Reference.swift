@@ -36,6 +36,15 @@ extension PlanResolver {
             planned?.hash = SHA256.hex(of: "\(hash) at \(videos.map { $0.stride ?? 1 })".utf8)
         }
 
+        /// Makes the times of the videos' frames part of the hash, if their headers say otherwise.
+        mutating func takeTimings(_ frames: FramePlanner, _ testSet: any TestSet) throws {
+            guard case .videos(let videos) = source, let hash = planned?.hash else { return }
+            let timings = try frames.timings(ofReferences: videos.map(\.path), in: testSet).values
+            guard !timings.isEmpty else { return }
+            let lines = timings.map { "\($0.rate) fps \($0.id ?? "")" }.sorted()
+            planned?.hash = SHA256.hex(of: ([hash] + lines).joined(separator: "\n").utf8)
+        }
+
         /// Replaces each real video with the clips that will be cut from it, as far as they are known. Dry runs and estimates
         /// use these.
         mutating func cut(to clips: ClipTable) {

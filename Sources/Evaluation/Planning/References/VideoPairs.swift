@@ -60,6 +60,8 @@ package struct VideoPairs: Sendable {
     }
 
     private var files: [PlannedVideoKey: String] = [:]
+    /// `FrameSelection.Timing.id` of the reference videos that hold frames, by path.
+    private var holds: [String: String] = [:]
     /// The shortened hash of each readable reference video with its sample, in the plan's order.
     private var pairs: [(sample: String, content: String)] = []
     /// The reasons why videos have no clip, in the form of `Reason.parts`, by sample and `PlannedVideoKey.video`.
@@ -108,6 +110,7 @@ package struct VideoPairs: Sendable {
         let chosen = Dictionary(uniqueKeysWithValues: samples.map { ($0.id, $0) })
         let finished = testSet.finishedVideos(of: samples)
         findFiles(matching, ownCuts: ownCuts) { finished[$0] ?? chosen[$0.sample] }
+        holds = try frames.timings(ofReferences: Array(files.values), in: testSet).compactMapValues(\.id)
         alignment = try frames.pairs(with: self, samples, fitting: fitting)
         try askQuestions(about: frames) { finished[$0] ?? chosen[$0.sample] }
     }
@@ -190,7 +193,7 @@ package struct VideoPairs: Sendable {
     func mark(_ metrics: inout [MetricInfo]) {
         let lines =
             pairs.map { "\($0.sample) \($0.content)" } + alignment.identities
-            + unanswered.map { "\($0.key) unanswered" }.sorted()
+            + unanswered.map { "\($0.key) unanswered" }.sorted() + holds.values.sorted()
         let stride = prescribed == nil ? "" : " at stride \(testSet.definition.clipStride ?? 1)"
         for index in metrics.indices where metrics[index].neededInputs.contains(.realClip) {
             metrics[index].counterpart =
@@ -273,11 +276,15 @@ extension VideoPairs {
     ///
     /// - Parameter digest: `FrameView.pairedContent` of the video.
     package func content(of video: Video, hash digest: String, clip: ClipSpec) throws -> String {
-        let real = try file(at: video.key).map(FileHash.of) ?? "\(hash) \(video.sample.id)"
+        let real = try file(at: video.key).map(content(ofReference:)) ?? "\(hash) \(video.sample.id)"
         let start = clip.inputFrame == 0 ? "" : " from \(clip.inputFrame)"
         let frames = prescribedClip(of: video.sample).map { " \($0.storedID)" } ?? start
         let selection = pairing(of: video).id + windowID(of: video.address)
         return SHA256.hex(of: "pair \(digest) \(real) \(fitting.label)\(frames)\(selection)".utf8)
+    }
+
+    private func content(ofReference path: String) throws -> String {
+        try FileHash.of(path) + (holds[path].map { " \($0)" } ?? "")
     }
 
     private func sourceID(of video: Video) -> String? {
@@ -285,7 +292,7 @@ extension VideoPairs {
         guard let file = file(at: video.key) else {
             return areRendered ? "rendered \(hash) \(sample.id)" : nil
         }
-        let content = (try? FileHash.of(file)) ?? "unreadable"
+        let content = (try? content(ofReference: file)) ?? "unreadable"
         if let clip = prescribedClip(of: sample) { return "\(content) \(clip.storedID)" }
         // The frame that such a test set starts from is drawn by the sample's id.
         return testSet.definition.conditioningFrame == .first

@@ -112,8 +112,8 @@ package struct ReferenceFeatures {
         let clip = reference.clip
         // Which timed features are missing depends on the rate, which the container's head tells.
         let metadata = try reader.metadata(of: path, hash: hash, under: clip)
-        let pass = try reader.read(
-            path, hash: hash, under: clip, view: reference.view, known: metadata, keys)
+        let view = try reference.view.withHolds(ofReference: path, reader.decoder)
+        let pass = try reader.read(path, hash: hash, under: clip, view: view, known: metadata, keys)
         // Those that the store has are loaded when a value is computed.
         let features = try reader.features(pass.keys, of: pass, at: path)
         if pass.wasDecoded {
