@@ -124,11 +124,13 @@ struct ExperimentRecorder {
             }
             if !continuesLast || entry != previousEntries[position] { try save(entry, at: position) }
         }
-        for replaced in previousEntries.compactMap(\.run)
-        where !entries.contains(where: { $0.run == replaced }) {
-            // Its videos stay, for the run that has taken its place.
-            if continuesLast, try lacksMetrics(replaced) {
-                try database.run("DELETE FROM run WHERE id = ?", [replaced])
+        if continuesLast {
+            let replaced = previousEntries.compactMap(\.run).filter { run in
+                !entries.contains { $0.run == run }
+            }
+            // Their videos stay, for the runs that have taken their place.
+            for run in try replaced.filter(lacksMetrics) {
+                try database.run("DELETE FROM run WHERE id = ?", [run])
             }
         }
         let number = try database.number("SELECT \(Schema.lastExperiment)", [])

@@ -139,7 +139,8 @@ package struct ScoreConditions: Sendable, Hashable {
         var found = withTrueRate(beside: other).notableDifferencesInValues(
             from: other.withTrueRate(beside: self))
         if unevenStep != other.unevenStep, !found.contains(where: { $0.kind == .frames }) {
-            var difference = ConditionDifference(kind: .frames, value: stepText, baselineValue: other.stepText)
+            var difference = ConditionDifference(
+                kind: .frames, value: stepText, baselineValue: other.stepText)
             difference.hasUnevenSteps = true
             found.append(difference)
         }

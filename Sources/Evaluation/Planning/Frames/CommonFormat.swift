@@ -29,9 +29,8 @@ package enum CommonFormat {
         guard !videos.isEmpty else { return [] }
         let rate = commonRate(of: videos)
         let steps = videos.map { step(from: $0.rate, to: rate) }
-        let starts = videos.map(\.start)
-        let lengths = videos.indices.map {
-            length(of: videos[$0].format.frames - Int(starts[$0].rounded()), step: steps[$0])
+        let lengths = zip(videos, steps).map { video, step in
+            length(of: video.format.frames - Int(video.start.rounded()), step: step)
         }
 
         let areas = sharedAreas(of: videos)
@@ -53,7 +52,7 @@ package enum CommonFormat {
             var reduction = FrameReduction(
                 source: videos[index].format, result: result, step: steps[index], rate: rate, window: window,
                 isSoftened: needsScaling)
-            if starts[index] > 0 { reduction.start = starts[index] }
+            if videos[index].start > 0 { reduction.start = videos[index].start }
             return reduction
         }
     }

@@ -109,13 +109,14 @@ struct FramePlanner: Sendable {
         for (key, video) in frames.common ?? [:] where video.reduction.reference == nil {
             let pair = pairs[PlannedFrames.Address(key: key)]
             let pairing = FramePairing(pair.selection, step: pair.pace.step)
+            guard pairing.step < 1 else { continue }
             let held = FrameReduction.ReferenceFrames(
                 first: pairing.offset, step: (pairing.step * video.reduction.step).withoutRoundingError)
             let losesFrames = (0..<video.reduction.result.frames).contains {
                 held.number(for: $0) != nil
                     && pairing.referenceFrame(for: $0, reducedBy: video.reduction) == nil
             }
-            if pairing.step < 1, losesFrames { frames.common?[key]?.reduction.reference = held }
+            if losesFrames { frames.common?[key]?.reduction.reference = held }
         }
     }
 

@@ -129,7 +129,7 @@ final class FramedPicture {
     }
 
     func framing(in scene: FramedPicture) -> SceneView {
-        guard id != scene.id else { return SceneView() }
+        guard id != scene.id else { return .whole }
         let found = try? FileDigests.current.fact(FileStamp(path: "\(id)?framing", text: scene.id)) {
             SceneView(of: try image.get(), in: try scene.image.get())
         }

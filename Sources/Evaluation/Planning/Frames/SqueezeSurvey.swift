@@ -43,7 +43,7 @@ struct SqueezeSurvey {
                     if let picture { frames.append((index, picture)) }
                 } else if let input, variants[index].imageFit == .stretch, let size = variants[index].size {
                     let size = SceneView.Size(width: size.width, height: size.height)
-                    let distortion = SceneView().distortion(of: size, in: input.size)
+                    let distortion = SceneView.whole.distortion(of: size, in: input.size)
                     if SceneView.isNotable(distortion) { count(index, distortion: distortion) }
                 }
             }

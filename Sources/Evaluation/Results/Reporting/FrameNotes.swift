@@ -80,7 +80,7 @@ extension FrameNotes {
         return video.selection.scoredRate ?? (isKnown ? video.file.framesPerSecond : nil)
     }
 
-    private static func median(_ values: [Double]) -> Double? {
+    static func median(_ values: [Double]) -> Double? {
         values.isEmpty ? nil : values.sorted()[values.count / 2]
     }
 

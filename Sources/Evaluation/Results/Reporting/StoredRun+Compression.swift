@@ -20,8 +20,7 @@ extension StoredRun {
                 if let original = plan.original(of: asPlanned(video)) { return original.bitsPerPixel }
                 return (findings(of: video)?.compression ?? example)?.bitsPerPixel
             }
-            return VariantCompression(
-                example: example, bitsPerPixel: bits.isEmpty ? nil : bits.sorted()[bits.count / 2])
+            return VariantCompression(example: example, bitsPerPixel: FrameNotes.median(bits))
         }
     }
 

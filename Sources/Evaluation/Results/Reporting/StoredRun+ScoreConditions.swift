@@ -64,7 +64,7 @@ extension StoredRun {
 
     /// The real frames that a paired metric has scored a video against; nil if the plan does not tell.
     private func referenceFrames(of video: RunVideo, _ selection: FrameSelection) -> [Int]? {
-        guard let length = selection.timing?.frames ?? video.file?.frames else { return nil }
+        guard let length = video.file?.frames else { return nil }
         let sample = asPlanned(video).sample
         if let frames = referenceClips?.models[video.variantIndex].scoredFrames(
             of: sample, selection, length: length)

@@ -204,20 +204,18 @@ final class LibAVInput {
     }
 
     /// Whether the codec has frames that each stand for themselves, or none that approximate.
-    var isIntraOnlyOrLossless: Bool {
-        guard let descriptor = libav.avcodec_descriptor_get(stream.pointee.codecpar.pointee.codec_id) else {
-            return false
-        }
-        let properties = descriptor.pointee.props
-        return properties & AV_CODEC_PROP_INTRA_ONLY != 0
-            || (properties & AV_CODEC_PROP_LOSSLESS != 0 && properties & AV_CODEC_PROP_LOSSY == 0)
+    var isIntraOnlyOrLossless: Bool { codecHas(AV_CODEC_PROP_INTRA_ONLY) || isLossless }
+
+    private var isLossless: Bool { codecHas(AV_CODEC_PROP_LOSSLESS) && !codecHas(AV_CODEC_PROP_LOSSY) }
+
+    private func codecHas(_ property: Int32) -> Bool {
+        let descriptor = libav.avcodec_descriptor_get(stream.pointee.codecpar.pointee.codec_id)
+        return (descriptor?.pointee.props ?? 0) & property != 0
     }
 
     /// As far as the head of the file tells.
     var compression: Compression {
         let parameters = stream.pointee.codecpar.pointee
-        let properties = libav.avcodec_descriptor_get(parameters.codec_id)?.pointee.props ?? 0
-        let isLossless = properties & AV_CODEC_PROP_LOSSLESS != 0 && properties & AV_CODEC_PROP_LOSSY == 0
         // WebP's lossless frames are the ones in RGB.
         let isLosslessWebP =
             parameters.codec_id == AV_CODEC_ID_WEBP && parameters.format == AV_PIX_FMT_ARGB.rawValue

@@ -25,8 +25,10 @@ package struct Compression: Sendable, Hashable, Codable {
     /// H.264 from x264, with its constant rate factor from 0 (best) to 51.
     package init(rateFactor: Double) {
         self.init(rateFactor == 0 ? .lossless : .compressed, codec: "h264")
-        rateControl = String(format: "CRF %g", rateFactor)
+        rateControl = Self.text(ofRateFactor: rateFactor)
     }
+
+    private static func text(ofRateFactor factor: Double) -> String { String(format: "CRF %g", factor) }
 
     /// `lossless`, `palette`, or the codec with its rate control, such as `H.264 CRF 23`.
     package var text: String {
@@ -48,7 +50,7 @@ package struct Compression: Sendable, Hashable, Codable {
         if words.contains("lossless") || codec == "h264" && number("qp") == 0 {
             storage = .lossless
         } else if let factor = number("crf") {
-            rateControl = String(format: "CRF %g", factor)
+            rateControl = Self.text(ofRateFactor: factor)
         } else if let quantizer = number("qp") {
             rateControl = String(format: "QP %g", quantizer)
         } else if let bitRate = number("bitrate") {

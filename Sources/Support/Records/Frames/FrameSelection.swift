@@ -253,21 +253,24 @@ package struct FramePairing: Sendable, Hashable {
     /// - Parameter reduction: only the frames that it keeps are paired.
     package func scoredPairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction? = nil) -> Range<Int>
     {
+        scored(among: pairs(inVideoOf: frames, reducedBy: reduction), inVideoOf: frames)
+    }
+
+    /// The reference frames that a paired metric scores a video of this length against.
+    package func scoredReferenceFrames(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [Int] {
         let pairs = pairs(inVideoOf: frames, reducedBy: reduction)
+        return pairs[scored(among: pairs, inVideoOf: frames)].map(\.reference)
+    }
+
+    private typealias Pair = (frame: Int, reference: Int)
+
+    private func scored(among pairs: [Pair], inVideoOf frames: Int) -> Range<Int> {
         let start = pairs.count { $0.frame < skippedFrames }
         let end = pairs.count { $0.frame < frames - (selection.lastConditioningFrames ?? 0) }
         return start..<max(start, end)
     }
 
-    /// The reference frames that a paired metric scores a video of this length against.
-    package func scoredReferenceFrames(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [Int] {
-        let scored = scoredPairs(inVideoOf: frames, reducedBy: reduction)
-        return pairs(inVideoOf: frames, reducedBy: reduction)[scored].map(\.reference)
-    }
-
-    private func pairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [(
-        frame: Int, reference: Int
-    )] {
+    private func pairs(inVideoOf frames: Int, reducedBy reduction: FrameReduction?) -> [Pair] {
         (0..<(reduction?.result.frames ?? frames)).compactMap { index in
             let frame = reduction?.sourceFrame(of: index) ?? index
             guard frame < frames, let reference = referenceFrame(for: index, reducedBy: reduction) else {
