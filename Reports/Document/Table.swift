@@ -141,6 +141,8 @@ package struct Table: Sendable, Equatable {
     /// The note for use outside the document. It repeats the caveats that earlier tables state there, and is nil if `note`
     /// serves.
     var standaloneNote: [Span]?
+    /// The parts of `standaloneNote` that only say how the numbers were made. A LaTeX file has them as comments.
+    var commentedSpans: [Span] = []
     /// The results that it shows, which decide its caveats.
     var scope = ResultScope()
 
@@ -215,7 +217,7 @@ extension Table {
         let hasRunnersUp = rows.joined().contains { $0.emphasis == .runnerUp }
         return switch rule {
         case .ranks: hasRunnersUp ? " Bold: best; underlined: second best." : " Bold: best."
-        case .best: " Bold: best; italics: not significantly worse." + untestedNote
+        case .best: " Bold: best; italics: equivalent to it, or undecided." + untestedNote
         case .ties: " Bold: best, or not significantly worse." + untestedNote
         }
     }

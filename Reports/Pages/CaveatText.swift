@@ -52,8 +52,7 @@ struct CaveatText {
             var sizes: Set<Int> = []
             for case .unequalSets(let pair) in kinds { sizes.formUnion(pair) }
             return
-                "\(metrics.withCapital) cannot be compared at unequal N (\(Phrase.list(sizes.sorted().map(String.init))) videos); "
-                + "use the same samples and equally many seeds."
+                "\(metrics.withCapital) cannot be compared at unequal N (\(Phrase.list(sizes.sorted().map(String.init))) videos)."
         case .partialSet(let videos): return "\(metrics.withCapital): N = \(CountText.text(videos, "video"))."
         case .cropped:
             var count = 0
@@ -147,7 +146,10 @@ extension ReportContext {
                 if case .status = $0.kind { false } else { true }
             }
             var standaloneTable = table
-            standaloneTable.add(notes: CaveatText(self).sentences(caveats))
+            standaloneTable.add(notes: CaveatText(self).sentences(caveats.filter { !$0.isProtocol }))
+            let visibleSpans = standaloneTable.note.count
+            standaloneTable.add(notes: CaveatText(self).sentences(caveats.filter(\.isProtocol)))
+            table.commentedSpans = Array(standaloneTable.note.dropFirst(visibleSpans))
             table.standaloneNote = standaloneTable.note
             table.add(notes: CaveatText(self).sentences(caveats.filter { !stated.contains($0) }))
             stated.formUnion(caveats)

@@ -1,11 +1,11 @@
 import Analysis
 import Statistics
 
-/// The caveat that a lead may come from less motion. It states how much the videos move wherever a metric that rewards
-/// stillness has a winner, unless the winner was shown to move about as much as the loser, or more.
+/// The caveat that a lead may come from less motion or less detail. It is stated wherever a metric that rewards stillness has a
+/// winner that gains in no other metric.
 ///
-/// For example, a nearly static video has an excellent subject consistency. If a model leads in such a metric (a `Win`), the
-/// line gives the measured motion of both models, so that the reader can judge the lead.
+/// For example, a nearly static or a blurred video has an excellent subject consistency. If a model leads in such a metric (a
+/// `Win`), and may move less, the line also gives the measured motion of both models, so that the reader can judge the lead.
 struct MotionLine {
     /// A lead in a metric that rewards stillness.
     struct Win {
@@ -27,6 +27,8 @@ struct MotionLine {
         var loser: String
         /// The tests of motion, the finest metric first.
         var motions: [Motion]
+        /// Whether the winner also gains in a metric that stillness cannot win.
+        var gainsElsewhere: Bool
 
         var movesLess: Bool { motions.contains { $0.test.verdict == .lower } }
 
@@ -42,7 +44,7 @@ struct MotionLine {
         }
     }
 
-    /// The wins whose winners may move less, the stillest first.
+    /// The wins that need the caveat, the stillest first.
     let wins: [Win]
     /// The motion of the real clips, by the id of the metric.
     private let real: [String: Double]
@@ -51,23 +53,26 @@ struct MotionLine {
 
     /// Returns nil if no win needs the caveat.
     init?(_ all: [Win], real: [String: Double] = [:]) {
-        wins = all.filter { $0.metric.rewardsStillness && !$0.movesEnough }.sorted {
+        wins = all.filter { $0.metric.rewardsStillness && !$0.gainsElsewhere }.sorted {
             $0.winnersMotionFraction < $1.winnersMotionFraction
         }
         self.real = real
         if wins.isEmpty { return nil }
     }
 
-    /// `subject consistency favours less motion. Flow magnitude (px): ours 0.04, theirs 0.87; real clips 1.80.`
+    /// `subject consistency favours less motion and less detail. Flow magnitude (px): ours 0.04, theirs 0.87; real clips 1.80.`
     ///
     /// - Parameter isBrief: true below a table, where it names few metrics and one pair.
     func text(isBrief: Bool = false) -> String {
         let metrics = wins.map(\.metric).uniqued(by: \.id).usualFirst.map(Phrase.name)
         let subject = isBrief ? Phrase.list(metrics, atMost: 2, of: "metric") : Phrase.list(metrics)
-        let start = "\(subject) \(metrics.count == 1 ? "favours" : "favour") less motion"
+        let start = "\(subject) \(metrics.count == 1 ? "favours" : "favour") less motion and less detail"
+        // Equal values would seem to dispel the doubt about detail too.
+        let wins = wins.filter { !$0.movesEnough }
+        guard !wins.isEmpty else { return start + "." }
         guard let measure = wins.lazy.compactMap(\.motions.first).first?.metric else {
             return
-                "\(start), which was not measured\(isBrief ? "" : "; the metric dynamic_degree@flow measures it")."
+                "\(start). Motion was not measured\(isBrief ? "" : "; the metric dynamic_degree@flow measures it")."
         }
 
         func value(_ mean: Double) -> String { NumberFormat.cell(mean, of: measure) }
@@ -128,6 +133,7 @@ extension PageTestSet {
             test(contrast, measure).map { MotionLine.Win.Motion(metric: measure, test: $0) }
         }
         return MotionLine.Win(
-            metric: metric, contrast: contrast, winner: names[0], loser: names[1], motions: motions)
+            metric: metric, contrast: contrast, winner: names[0], loser: names[1], motions: motions,
+            gainsElsewhere: Effect(contrast, in: self).helps)
     }
 }

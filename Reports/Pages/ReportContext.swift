@@ -13,6 +13,9 @@ final class ReportContext {
     /// The charts are drawn on first use, because the terminal needs none.
     private(set) lazy var charts = ChartSet(report)
     private(set) lazy var motionMetrics = report.motionMetrics
+    /// Ids of the variants, ordered by their mean rank.
+    private(set) lazy var variantsByRank = rankVariants()
+    private(set) lazy var representatives = findRepresentatives()
     let grid: ResultGrid
     /// The context with all variants, or nil if the selection hides or moves none.
     private lazy var whole = report.selection.variants.map { _ in ReportContext(report.withAllVariants) }
@@ -187,23 +190,13 @@ extension ReportContext {
         return main + scoredMetrics.filter { differing.contains($0.id) }.prefix(2)
     }
 
-    /// Ids of the variants that a page cannot do without: the baseline, the best in each metric, real videos and controls.
+    /// Ids of the variants that a page cannot do without: the baseline, the representatives of models with several
+    /// variants, the best in each metric, real videos and controls.
     func essentialVariants(for metrics: [MetricInfo]) -> [String] {
-        ([content.baseline()] + metrics.map { bestFirst(in: $0).first } + [lastCheckpoint]).compactMap(\.self)
+        let chosen = representatives.count < design.variants.count ? representatives.map(\.id) : []
+        let best = metrics.map { bestFirst(in: $0).first }
+        return ([content.baseline()] + chosen + best + [lastCheckpoint]).compactMap(\.self)
             + content.variants.filter { !$0.competes }.map(\.id)
-    }
-
-    /// Ids of the variants, ordered by their mean rank over some metrics.
-    func variantsByRank(in metrics: [MetricInfo]) -> [String] {
-        let variants = content.variants.filter(\.competes)
-        var sums = [Double](repeating: 0, count: variants.count)
-        for metric in metrics where metric.measuresQuality {
-            let values = variants.map {
-                group($0, metric).map { metric.sign * $0.summary.mean } ?? -.infinity
-            }
-            sums = zip(sums, Correlation.ranks(values)).map(+)
-        }
-        return variants.indices.sorted { sums[$0] > sums[$1] }.map { variants[$0].id }
     }
 }
 

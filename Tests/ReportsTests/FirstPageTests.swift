@@ -43,8 +43,8 @@ import Testing
         let page = try WrittenPage(content)
         #expect(
             page.findings.map(rounded) == [
-                "FrameInit makes no practical difference to QUALITY.",
-                "T.Cond makes no practical difference to QUALITY (FrameInit already off).",
+                "FrameInit makes no practical difference to QUALITY. Not tested: FID.",
+                "T.Cond makes no practical difference to QUALITY (FrameInit already off). Not tested: FID.",
                 "S.Cond helps. Without it (FrameInit and T.Cond already off): worse in QUALITY (-20).",
             ])
         let table = page.tables[0]
@@ -98,10 +98,10 @@ import Testing
             ablation(samples: 24) { toggles, sample in
                 !toggles.spatialConditioning && sample % 3 == 1 ? 0.3 : 0
             })
-        let finding = try #require(page.lines.first { $0.hasPrefix("**Removing") })
+        let finding = try #require(page.findings.last)
         #expect(
             rounded(finding)
-                == "**Removing S.Cond changes QUALITY more in the category kind-1:** -30 there, against -10 over all categories."
+                == "Removing S.Cond changes QUALITY more in the category kind-1: -30 there, against -10 over all categories."
         )
         #expect(page.tables[1][1].prefix(2) == ["kind-1", "8"])
         #expect(page.tables[1][1].last?.hasSuffix("◆") == true)
@@ -113,9 +113,9 @@ import Testing
                 if toggles.spatialConditioning { return 0 }
                 return sample % 8 == 1 ? 0.22 : 0.05
             })
-        try #require(page.findings.count == 3)
+        try #require(page.findings.count == 4)
         #expect(page.findings[2].hasPrefix("S.Cond helps."))
-        #expect(page.afterFindings.contains("more in the category kind-1"))
+        #expect(page.findings[3].contains("more in the category kind-1"))
     }
 
     @Test func failuresAndAStaticWinnerBeatEquivalence() throws {
@@ -143,7 +143,7 @@ import Testing
         }
         let page = try WrittenPage(content)
         #expect(page.findings[0].hasPrefix("1 of 40 videos failed, all of old."))
-        #expect(page.findings[1].hasPrefix("new is better than old."))
+        #expect(page.findings[1].hasPrefix("new is steadier than old."))
     }
 
     @Test func manyCheckpointsShowTheFirstTheBestAndTheLast() throws {

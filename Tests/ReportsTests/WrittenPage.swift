@@ -37,8 +37,6 @@ struct WrittenPage {
         opening.filter { $0.hasPrefix("- ") }.map { String($0.dropFirst(2)).replacing("**", with: "") }
     }
 
-    var afterFindings: String { lines.dropFirst(opening.count).joined(separator: "\n") }
-
     /// The rows of each table before the set-up, with the header and without the rule.
     var tables: [[[String]]] { Self.tables(in: text.components(separatedBy: "## Set-up")[0]) }
 

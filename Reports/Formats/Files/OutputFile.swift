@@ -29,6 +29,12 @@ package struct OutputFile {
 
     package var nameWithoutEnding: String { url.lastPathComponent.withoutEnding }
 
+    /// The first label in the LaTeX file that is there now, without `tab:` or `fig:`. A paper may refer to it.
+    package var latexLabel: String? {
+        guard format == .latex, let text = try? String(contentsOf: url, encoding: .utf8) else { return nil }
+        return text.firstMatch(of: #/\\label\{(?:tab|fig):([A-Za-z0-9_:.-]+)\}/#).map { String($0.1) }
+    }
+
     /// The most symbolic links that are followed, so that a cycle of links cannot hang the program.
     private static let mostLinks = 40
 

@@ -167,7 +167,7 @@ package struct SweepDocument {
         let onlyPart = hasOneTestSet ? parts[0] : nil
         return FirstPage.Links(
             details: onlyPart.map { "\($0.folder)/\(ofTestSet)" } ?? details,
-            categories: { "\(part(named: $0).folder)/\(ofTestSet)\(FirstPage.Links.categoriesAnchor)" },
+            section: { "\(part(named: $0).folder)/\(ofTestSet)\($1)" },
             testSet: { "\(part(named: $0).folder)/\(page)" },
             files: onlyPart.map { [.reference("Videos, tables and scores", to: "\($0.folder)/\(page)")] }
                 ?? [],

@@ -45,9 +45,15 @@ package struct LaTeXRenderer: DocumentRenderer {
 
     /// - Parameter label: nil for a table that stands in its place in our article.
     static func float(_ table: Table, label: String?) -> Float {
-        let table = table.latexForms.applied(to: table)
-        guard table.isPlain, let label else { return LaTeXTable(table, label: label).float }
-        return PlainLaTeXTable(table, label: label).float
+        var table = table.latexForms.applied(to: table)
+        guard let label else { return LaTeXTable(table, label: nil).float }
+        let commented = table.commentedSpans
+        table.note.removeAll(where: commented.contains)
+        var float =
+            table.isPlain ? PlainLaTeXTable(table, label: label).float : LaTeXTable(table, label: label).float
+        let comments = LaTeXText.comments(commented.map { String($0.plain.drop(while: \.isWhitespace)) })
+        float.text = (comments + [float.text]).joined(separator: "\n")
+        return float
     }
 
     /// - Parameter caption: in LaTeX.

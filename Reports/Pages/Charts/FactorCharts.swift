@@ -59,7 +59,7 @@ extension Factor {
 /// horizontal line.
 ///
 /// The bars are the intervals of the paired differences from the baseline, or else from the best variant. That variant is the
-/// *reference*, and its value is drawn as a grey line. A bar misses that line exactly if the difference is significant.
+/// *reference*, and its value is drawn as a line across. A bar misses that line exactly if the difference is significant.
 struct FactorCurve: Drawing {
     private struct Point {
         var variant: String
@@ -164,8 +164,8 @@ struct FactorCurve: Drawing {
         if let reference, lines.flatMap(\.points).contains(where: { $0.interval != nil }) {
             referenceValue = reference.summary.mean * metric.scale
             parts = [
-                "bars: paired \(report.confidence) intervals against the grey line, "
-                    + Self.name(of: reference.variantID, in: report), "shaded: equivalent",
+                "bars: paired \(report.confidence) intervals against "
+                    + Self.name(of: reference.variantID, in: report), "shaded: equivalent to it",
             ]
         } else {
             referenceValue = nil

@@ -103,7 +103,6 @@ struct IntervalChart: Drawing {
         let middle = (span.lowerBound + span.upperBound) / 2
         let bottom = top + 8 + rowHeight * Double(rows.count)
         canvas.line([(middle, top + 10), (middle, bottom)], .axis)
-        // A row says itself if it has no better side.
         let hasBetterSide = points.contains { $0[panel]?.metric.measuresQuality == true }
         canvas.text(
             hasBetterSide ? "← worse" : "← lower", x: middle - 5, y: bottom + 14, anchor: .end, style: .muted)

@@ -8,10 +8,23 @@ extension RegressionGate {
         let tables = checks.grouped { [$0.pair.variantID, $0.pair.baseline] }.map {
             Block.table(table(of: $0))
         }
-        let notes = remarks + comparison.notices + comparison.caveats
+        let notes = categoryFindings + remarks + comparison.notices + comparison.caveats
         return Document(
             [.paragraph([.strong(conclusion)])] + tables
                 + (notes.isEmpty ? [] : [.list(notes.map { [.text($0)] })]))
+    }
+
+    /// The first page's sentence for each pair in which a category differs significantly. It does not change the outcome.
+    package var categoryFindings: [String] {
+        guard comparison.run.content.testSet.categories.count > 1 else { return [] }
+        return checks.grouped { [$0.pair.variantID, $0.pair.baseline] }.compactMap { checks in
+            var names = comparison.shown(checks[0].pair)
+            if names.variantID == names.baseline {
+                names = .init(variantID: "the new \(names.variantID)", baseline: "the baseline")
+            }
+            let report = comparison.report(of: checks[0].pair, in: checks.map(\.metric), called: names)
+            return report.flatMap { CategoryResults(PageTestSet(whole: ReportContext($0))).finding?.plain }
+        }
     }
 
     private func table(of checks: [Check]) -> Table {

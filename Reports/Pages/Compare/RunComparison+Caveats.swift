@@ -34,15 +34,19 @@ extension RunComparison {
             finding(of: pair, in: metric).map { MotionLine.Win.Motion(metric: metric, test: $0.assessment) }
         }
         let contrast = VariantContrast(pair.variantID, against: pair.baseline)
+        let qualities = run.content.metrics.filter { $0.merit == .quality }
+        let verdicts = qualities.compactMap { finding(of: pair, in: $0)?.verdict }
         let wins = run.content.metrics.compactMap { metric -> MotionLine.Win? in
             switch finding(of: pair, in: metric)?.verdict {
             case .better:
                 MotionLine.Win(
-                    metric: metric, contrast: contrast, winner: names[0], loser: names[1], motions: motions)
+                    metric: metric, contrast: contrast, winner: names[0], loser: names[1], motions: motions,
+                    gainsElsewhere: verdicts.contains(.better))
             case .worse:
                 MotionLine.Win(
                     metric: metric, contrast: contrast.reversed, winner: names[1], loser: names[0],
-                    motions: motions.map { MotionLine.Win.Motion(metric: $0.metric, test: $0.test.reversed) })
+                    motions: motions.map { MotionLine.Win.Motion(metric: $0.metric, test: $0.test.reversed) },
+                    gainsElsewhere: verdicts.contains(.worse))
             default: nil
             }
         }

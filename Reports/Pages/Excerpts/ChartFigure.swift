@@ -33,7 +33,7 @@ package struct ChartFigure: Excerpt {
             let picture = TikZRenderer.render(drawing, width: width, forms: options.latex)
             var float = LaTeXRenderer.figure(
                 picture, caption: options.latexCaption(title: drawing.title + ".", details: explanation),
-                label: options.name, width: width)
+                label: options.label, width: width)
             float.text = (LaTeXText.comments(protocolNotes) + [float.text]).joined(separator: "\n")
             if TikZRenderer.height(of: drawing, width: width) > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer variants or metrics"

@@ -14,6 +14,8 @@ extension OutputFormat {
 package struct ExcerptOptions: Sendable {
     /// The name of its files, and of its label in LaTeX.
     package var name: String
+    /// The label of the file that is replaced.
+    package var earlierLabel: String?
     /// Replaces the first sentence of the caption.
     package var caption: String?
     package var latex = LaTeXForms()
@@ -25,6 +27,8 @@ package struct ExcerptOptions: Sendable {
     package var listsRows = false
 
     package init(name: String) { self.name = name }
+
+    var label: String { earlierLabel ?? name }
 
     /// The user's caption as a sentence, or else the given one.
     func title(otherwise title: String) -> String {

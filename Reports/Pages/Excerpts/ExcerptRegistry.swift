@@ -83,6 +83,7 @@ package struct ExcerptRegistry {
         case noVideos = "a report without videos; use `drift` instead"
         case checkpoints = "several checkpoints"
         case categories = "at least two categories and a metric with values for single videos, unlike FVD"
+        case equalMotion = "at least two variants, subject or background consistency, and dynamic_degree@flow"
         case seeds = "several seeds"
         case bundledModel = "ConsistI2V; `runtime` has the times of any model"
 
@@ -115,6 +116,9 @@ package struct ExcerptRegistry {
             case .noVideos: !outline.plan.hasVideos
             case .checkpoints: outline.design.variedSettings.contains { $0.kind == .checkpoint }
             case .categories: outline.categories != 1 && !outline.videoMetrics.isEmpty
+            case .equalMotion:
+                Need.variants.isMet(by: outline)
+                    && !EqualMotionSection.metrics(among: outline.metrics, all: outline.allMetrics).isEmpty
             case .seeds: outline.variants.contains { $0.seeds.count > 1 }
             case .bundledModel: outline.variants.contains { $0.paperRow != nil }
             }
@@ -147,8 +151,11 @@ package struct ExcerptRegistry {
 
     /// Whether a table shows only per-video metrics, so that the caveats of distribution metrics do not apply to it.
     package static func showsOnlyVideoScores(_ table: String) -> Bool {
-        ["intervals", "worst-cases", "drift", "videos", "variance", "correlations", "human-agreement"]
-            .contains(table) || table.hasPrefix("vbench-")
+        [
+            "intervals", "worst-cases", "drift", "equal-motion", "videos", "variance", "correlations",
+            "human-agreement",
+        ]
+        .contains(table) || table.hasPrefix("vbench-")
     }
 
     package init(_ outline: ResultOutline) { self.outline = outline }
@@ -183,6 +190,7 @@ package struct ExcerptRegistry {
             entry(DistributionSection.self, ["distribution-metrics"], .distributionMetric),
             entry(WorstCaseSection.self, ["worst-cases"]),
             entry(DriftSection.self, ["drift"]),
+            entry(EqualMotionSection.self, [EqualMotionSection.tableName], .equalMotion),
             entry(VideoSection.self, ["videos"], .fewVideos),
             entry(VarianceSection.self, ["variance"], .seeds),
             entry(CorrelationSection.self, ["correlations"], .twoVideoMetrics),

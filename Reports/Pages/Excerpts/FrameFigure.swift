@@ -73,7 +73,7 @@ package struct FrameFigure: Excerpt {
             var float = LaTeXRenderer.figure(
                 latex(grid, images, options),
                 caption: options.latexCaption(title: title, details: explanation),
-                label: options.name, width: width)
+                label: options.label, width: width)
             if grid.height > PageWidth.tallest {
                 float.warning = "it is taller than a page; show fewer samples or variants"
             } else if grid.tile < Grid.smallestTile - 1 {

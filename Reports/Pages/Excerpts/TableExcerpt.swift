@@ -42,7 +42,7 @@ package struct TableExcerpt: Excerpt {
         switch format {
         case .latex:
             let floats = tables(options).enumerated().map { index, table in
-                LaTeXRenderer.float(table, label: options.name + (index == 0 ? "" : "-\(index + 1)"))
+                LaTeXRenderer.float(table, label: options.label + (index == 0 ? "" : "-\(index + 1)"))
             }
             return ExcerptFiles(floats, needs: "booktabs", options)
         case .csv: return ExcerptFiles(TablesCSV().render(all: tables(options)), format, options)

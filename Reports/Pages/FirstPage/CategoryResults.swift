@@ -192,11 +192,20 @@ struct CategoryResults {
             let degree = mean * overall < 0 ? "the other way" : moreOrLess
             title = "\(subject) changes \(name) \(degree) in the category \(category):"
         }
+        // Of two categories, each differs if the other does.
+        let all = [(category, column)] + columns.flatMap { column in column.distinct.map { ($0, column) } }
+        let named = all.uniqued(by: \.0).prefix(isSplitInTwo ? 1 : .max)
+        let others = named.dropFirst().map { category, column in
+            let owner = testSet.competitorIDs.count > 2 ? " of \(testSet.name(of: column.variantID))" : ""
+            return
+                "\(category) (\(testSet.name(column.metric))\(owner) \(text(column.mean(in: category), in: column)))"
+        }
         return Finding(
             kind: .category, title: title,
-            text:
-                "\(text(mean, in: column)) there, against \(text(overall, in: column)) over all categories.",
-            claims: [claim(about: category, in: column)])
+            text: "\(text(mean, in: column)) there, against \(text(overall, in: column)) over all categories."
+                + (others.isEmpty
+                    ? "" : " Also significant: \(Phrase.list(others, atMost: 5, of: "group"))."),
+            claims: named.map { claim(about: $0, in: $1) })
     }
 
     /// The column that orders the table and chooses the videos.
@@ -236,23 +245,27 @@ extension CategoryResults {
         }
     }
 
-    /// Chooses the columns that fit: the leading one, those with a distinct category, then the largest differences or main
-    /// metrics.
-    private func fitting(_ all: [Column], beside leading: Column) -> [Column] {
+    /// Chooses the columns that fit: the leading one and one for each representative, then those with a distinct category, then
+    /// the largest differences or main metrics.
+    private func fitting(_ all: [Column], beside leading: Column, atMost limit: Int) -> [Column] {
         // The table of one model is turned if it has few categories.
         guard !isOfOneModel || !hasFewCategories else { return all }
-        func isLeading(_ column: Column) -> Bool {
-            column.metric == leading.metric && column.variantID == leading.variantID
-                && column.change == leading.change
+        let ofRepresentatives = (isOfOneModel ? [] : testSet.context.representatives).compactMap { chosen in
+            all.firstIndex { $0.variantID == chosen.id }
+                ?? all.firstIndex { $0.change?.baseline == chosen.id }
         }
+        let ofLeading = all.firstIndex {
+            $0.metric == leading.metric && $0.variantID == leading.variantID && $0.change == leading.change
+        }
+        let required = Set(ofRepresentatives + [ofLeading].compactMap(\.self))
         let usual = all.map(\.metric).usualFirst
-        // The closure gives each column a priority. The column of the default settings ranks with those that have a finding.
-        return all.keepingLargest(Self.mostColumns) { column in
-            if isLeading(column) { return .infinity }
-            let isDefault = testSet.context.variantsByID[column.variantID]?.isDefault == true
-            if isDefault && !isOfOneModel || !column.distinct.isEmpty { return .greatestFiniteMagnitude }
+        // The closure gives each column a priority.
+        return Array(all.indices).keepingLargest(max(limit, required.count)) { index in
+            if required.contains(index) { return .infinity }
+            let column = all[index]
+            if !column.distinct.isEmpty { return .greatestFiniteMagnitude }
             return isOfOneModel ? -Double(usual.firstIndex(of: column.metric) ?? 0) : overallSize(column)
-        }
+        }.map { all[$0] }
     }
 
     /// The categories from the worst to the best.
@@ -282,18 +295,26 @@ extension CategoryResults {
         var gap: String { "… " + CountText.text(omitted, "more category", "more categories") }
     }
 
-    /// Returns the finding and the table. The result is empty if there are fewer than two categories with scores.
+    /// Returns the table with as many columns as fit the page. The result is empty if there are fewer than two categories with scores.
     ///
     /// - Parameter details: the address of the tables of all metrics and categories.
     func blocks(led leading: Column, details: String?) -> [Block] {
+        guard order(in: leading).count > 1 else { return [] }
+        let tables = (1...Self.mostColumns).reversed().lazy.map {
+            table(led: leading, columns: $0, details: details)
+        }
+        let fitting = tables.first { isOfOneModel || $0.narrowestWidth <= MainTable.width }
+        return [.table(fitting ?? table(led: leading, columns: 1, details: details))]
+    }
+
+    private func table(led leading: Column, columns limit: Int, details: String?) -> Table {
         let ordered = order(in: leading)
-        guard ordered.count > 1 else { return [] }
         let metric = leading.metric
         let counts = Dictionary(grouping: leading.samples, by: \.category).mapValues(\.count)
         let categories = Rows(ordered)
 
         let candidates = columns(like: leading)
-        let shown = fitting(candidates, beside: leading)
+        let shown = fitting(candidates, beside: leading, atMost: limit)
         let changes = shown.compactMap(\.change)
         let baselines = changes.map(\.baseline)
         // The first column has the baseline's own scores, if all differences start from one variant.
@@ -301,7 +322,13 @@ extension CategoryResults {
         let baseID = testSet.reference == .previous ? testSet.competitorIDs.first : sharedBaseline
         let base = baseID.flatMap { leading.change == nil ? nil : column(metric, of: $0) }.map(
             onCommonSamples)
-        let all = [base].compactMap(\.self) + shown
+        // A representative whose differences are withheld has its own scores.
+        let present = Set(shown.map(\.variantID) + baselines + [base?.variantID].compactMap(\.self))
+        let absent = testSet.context.representatives.map(\.id).filter {
+            !present.contains($0) && testSet.hasVariant($0) && testSet.haveSameBlock($0, leading.variantID)
+        }
+        let means = absent.compactMap { column(metric, of: $0) }.map(onCommonSamples)
+        let all = [base].compactMap(\.self) + means + shown
         func row(_ category: String?) -> [Table.Cell] {
             let name = category.map { Table.Cell($0) } ?? Table.Cell([.strong("All")])
             return [name, "\(category.flatMap { counts[$0] } ?? leading.samples.count)"]
@@ -320,8 +347,9 @@ extension CategoryResults {
         if shown.flatMap(\.distinct).contains(where: (categories.first + categories.last).contains) {
             note.append(.text("\(Self.mark) Significantly different from the other categories. "))
         }
+        if !means.isEmpty, leading.change != nil { note.append("Numbers without a sign are means. ") }
         if shown.count < candidates.count {
-            let noun = isOfOneModel ? "metrics" : "comparisons, the largest,"
+            let noun = isOfOneModel ? "metrics" : "comparisons"
             note.append(.text("Only \(shown.count) of \(candidates.count) \(noun) are shown. "))
         }
         if let details { note.append(.reference("Every metric by category", to: details)) }
@@ -330,9 +358,7 @@ extension CategoryResults {
             columns: Table.texts("Category")
                 + Table.numbers(["Samples"] + all.map { title(of: $0, beside: changes) }),
             rows: rows + [row(nil)], groupStarts: [rows.count], note: note)
-
-        let statement = finding.map { [Block.paragraph($0.spans)] } ?? []
-        return statement + [.table(isOfOneModel ? fitted(table) : table)]
+        return isOfOneModel ? fitted(table) : table
     }
 
     /// Whether a table of one model with a column for each category, and one for all, fits the page.

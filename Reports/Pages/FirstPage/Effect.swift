@@ -41,16 +41,13 @@ struct Effect {
         differences.filter { $0.verdict == verdict }.map(\.metric)
     }
 
-    /// Whether it has a gain that less motion cannot explain.
-    var helps: Bool { counts(.better, unlessMotionIs: .lower) }
+    /// The baseline of a pair.
+    var rival: String { contrast.baselines[0] }
 
-    /// Whether it has a loss that more motion cannot explain.
-    var harms: Bool { counts(.worse, unlessMotionIs: .higher) }
+    var outcomes: [Outcome] { Outcome.all(of: [self]) }
 
-    private func counts(_ verdict: Verdict, unlessMotionIs motion: Verdict) -> Bool {
-        let hasMotionChanged = metrics(motion).contains(where: \.measuresMotion)
-        return metrics(verdict).contains { !hasMotionChanged || !$0.rewardsStillness }
-    }
+    /// Whether it gains in a metric that stillness cannot win.
+    var helps: Bool { metrics(.better).contains { $0.merit == .quality } }
 
     var text: String {
         var clauses: [String] = []
@@ -68,27 +65,5 @@ struct Effect {
                 "\(verdict == .higher ? "more" : "less") motion (\(named.joined(separator: ", ")))")
         }
         return clauses.joined(separator: "; ")
-    }
-}
-
-/// The overall result of the effects of one component or variant. It chooses the bold words of a finding.
-package enum Outcome {
-    case helps, harms, mixed, moreMotion, lessMotion
-    /// The only differences are in metrics that measure neither quality nor motion.
-    case differs
-
-    init(_ effects: [Effect]) {
-        let helps = effects.contains(where: \.helps)
-        let harms = effects.contains(where: \.harms)
-        let motion = effects.flatMap(\.differences).filter(\.metric.measuresMotion).map(\.verdict).uniqued()
-        if helps {
-            self = harms ? .mixed : .helps
-        } else if harms {
-            self = .harms
-        } else if motion.count == 1 {
-            self = motion[0] == .higher ? .moreMotion : .lessMotion
-        } else {
-            self = .differs
-        }
     }
 }

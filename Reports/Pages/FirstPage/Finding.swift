@@ -26,7 +26,7 @@ package struct Finding {
         case undecided
         /// The size of an effect depends on another factor.
         case interaction
-        /// Less motion may explain a lead.
+        /// Less motion or less detail may explain a lead.
         case motion
         /// Raters of a blind study prefer one model.
         case preference
@@ -58,15 +58,13 @@ package struct Finding {
     /// The comparisons that the finding states, seen from its subject. `outcome` sums them up.
     var effects: [Effect] = []
     package var outcome: Outcome?
+    /// For the caveat about motion: the names of the test sets that have the table at equal motion.
+    var measuredAtEqualMotion: [String?] = []
 
     var leads: [Lead] { effects.flatMap(\.leads) }
 
-    /// Its largest difference in quality, which the chart, the categories and the videos show. A gain that less motion explains
-    /// does not count.
-    var largestLead: Lead? {
-        let counted = effects.filter { $0.helps || $0.harms }.flatMap(\.leads)
-        return counted.filter(\.metric.measuresQuality).max { $0.size < $1.size }
-    }
+    /// Its largest difference in quality, which the chart, the categories and the videos show.
+    var largestLead: Lead? { leads.filter(\.metric.measuresQuality).max { $0.size < $1.size } }
 
     /// The size of `largestLead`, in multiples of the metric's automatic margin.
     var size: Double { largestLead?.size ?? 0 }
@@ -138,10 +136,15 @@ extension [PageTestSet] {
     func motion(beside findings: [Finding]) -> Finding? {
         var sentences: [TestSetSentences] = []
         var claims: [Claim] = []
+        var measured: [String?] = []
         for testSet in self {
             let ownFindings = findings.filter { $0.testSet == testSet.name }
             guard let line = testSet.motionLine(beside: ownFindings) else { continue }
             sentences.append(TestSetSentences(name: testSet.name, sentences: [line.text()]))
+            let metrics = line.wins.map(\.metric)
+            if !EqualMotionSection.metrics(among: metrics, all: testSet.context.motionMetrics).isEmpty {
+                measured.append(testSet.name)
+            }
             claims += line.wins.filter(\.movesLess).map { win in
                 Claim(
                     kind: .lessMotion, metrics: [win.metric.id], variants: win.contrast.variants.uniqued(),
@@ -156,7 +159,9 @@ extension [PageTestSet] {
         }
         let referenceToOthers = texts.count > 3 ? ["The other test sets' pages have their values."] : []
         let text = (texts.prefix(3) + referenceToOthers).joined(separator: " ")
-        return Finding(kind: .motion, title: "Motion:", text: text, claims: claims.uniqued())
+        return Finding(
+            kind: .motion, title: "Caveat:", text: text, claims: claims.uniqued(),
+            measuredAtEqualMotion: measured)
     }
 }
 

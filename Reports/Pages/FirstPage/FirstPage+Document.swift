@@ -53,8 +53,8 @@ extension FirstPage {
 
     func document(chart: Chart?, animation: Animation?, links: Links) -> Document {
         var blocks: [Block] = [.heading(1, title), .paragraph(Self.opening(testSets))]
-        let lines = findings.filter { $0.part != .categories && !isBelowPaperTable($0) }
-        if !lines.isEmpty { blocks.append(.list(lines.map(\.spans))) }
+        let lines = findings.filter { !isBelowPaperTable($0) }
+        if !lines.isEmpty { blocks.append(.list(lines.map { $0.spans + Self.link(from: $0, links) })) }
 
         if let reproduction {
             blocks += reproduction.blocks(links) { testSet in
@@ -83,6 +83,12 @@ extension FirstPage {
         var setUp = SetUp(testSets, design: design, missing: missing, command: command)
         setUp.isOfPaper = tables.isEmpty
         return Document(blocks + setUp.blocks(links))
+    }
+
+    private static func link(from caveat: Finding, _ links: Links) -> [Span] {
+        guard let testSet = caveat.measuredAtEqualMotion.first, !links.isStandalone else { return [] }
+        let target = links.section(testSet, Block.anchor(EqualMotionSection.title))
+        return [" ", .reference("The differences at equal motion", to: target), "."]
     }
 
     private func isBelowPaperTable(_ finding: Finding) -> Bool {
@@ -123,7 +129,7 @@ extension FirstPage {
         var linksToOthers: [[Span]] = []
         for results in withSeveralCategories {
             let testSet = results.testSet
-            let details = links.categories(testSet.name)
+            let details = links.section(testSet.name, Links.categoriesAnchor)
             let hasRoomForAll = withSeveralCategories.count <= Self.mostCategorySections
             guard hasRoomForAll || testSet.name == featuredTestSet || results.finding != nil else {
                 linksToOthers.append([.reference(testSet.name ?? "", to: details)])

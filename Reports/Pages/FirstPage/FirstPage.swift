@@ -19,8 +19,8 @@ package struct FirstPage {
     struct Links {
         /// The details of the page itself.
         var details: String
-        /// The tables by category, by the name of a test set; nil is the report's own.
-        var categories: (String?) -> String
+        /// A section of the details, by the name of a test set and its anchor. nil is the report's own test set.
+        var section: (String?, String) -> String
         /// The report of a test set, by its name.
         var testSet: (String) -> String = { $0 }
         /// Links to further files.
@@ -44,7 +44,7 @@ package struct FirstPage {
                 formats.contains(.csv) ? .reference("All scores", to: "scores.csv") : nil,
             ]
             return Links(
-                details: details, categories: { _ in details + categoriesAnchor },
+                details: details, section: { details + $1 },
                 files: files.compactMap(\.self))
         }
     }

@@ -19,7 +19,8 @@ package struct MainEffects {
         "the mean of the variants with a component, minus the mean of those without it"
 
     private static let meanings: KeyValuePairs<MainTable.Mark, String> = [
-        .better: "helps significantly", .worse: "harms significantly", .movesMore: "adds motion",
+        .better: "significantly better with it", .worse: "significantly worse with it",
+        .movesMore: "adds motion",
         .movesLess: "reduces motion", .different: "has a significant effect",
         .equivalent: MainTable.equivalence, .undecided: "undecided", .untested: "not tested",
     ]

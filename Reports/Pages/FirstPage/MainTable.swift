@@ -57,7 +57,7 @@ package struct MainTable {
     private var namesTestSets = true
 
     /// The width of a Markdown page on GitHub, in the pixels of `Table.narrowestWidth`, which overestimates most fonts.
-    private static let width = 890.0
+    static let width = 890.0
     static let equivalence = "no practical difference"
     private static let mostMeasures = 20
     private static let mostVariants = 16
@@ -187,7 +187,7 @@ package struct MainTable {
         for (index, source) in sources.enumerated() {
             let metrics = measures.filter { $0.source == index }.map(\.metric)
             essential += source.context.essentialVariants(for: metrics)
-            others += source.context.variantsByRank(in: metrics)
+            others += source.context.variantsByRank
         }
         let count = min(mostVariants, max(selectedVariants, Set(essential).count))
         let ids = Set((essential + others).uniqued().prefix(count))

@@ -19,7 +19,8 @@ extension PageTestSet {
         let ids = first.baselines + identical.filter { $0.baselines == first.baselines }.flatMap(\.variants)
         let subject = Phrase.list(ids.map { name(of: $0) }, atMost: 3, of: context.rowNoun)
         var finding = Finding(
-            kind: .identical, title: "\(subject) have identical videos,", text: "so nothing was compared.")
+            kind: .identical, title: "\(subject) have identical videos,",
+            text: identical == all ? "so nothing was compared." : "so there is nothing to test between them.")
         finding.factor = factor
         if factor.kind != .model {
             finding.title =
@@ -74,27 +75,42 @@ extension PageTestSet {
         }
     }
 
-    /// The line of a factor without a significant effect; nil if its videos are identical, if nothing was scored, or if every verdict is withheld.
+    /// The line of a factor without a significant effect; nil if its videos are identical, if nothing was scored, or if every
+    /// verdict on a setting is withheld.
     func absence(of factor: Factor) -> Finding? {
         let distinct = pairs(along: factor).filter { !isIdentical($0) }
         guard !distinct.isEmpty, !metrics.isEmpty else { return nil }
         let isTested = metrics.contains { metric in distinct.contains { test($0, metric)?.isTested == true } }
 
-        // A finding above has said why.
         let isWithheld = metrics.allSatisfy { !confounds(in: $0).isEmpty }
-        guard isTested || !isWithheld || factor.kind == .component else { return nil }
+        guard isTested || !isWithheld || [.component, .model].contains(factor.kind) else { return nil }
 
-        var finding = isTested ? noEffect(of: factor) : notTested(factor)
+        var finding = isTested ? noEffect(of: factor) : notTested(factor, isExplainedAbove: isWithheld)
         finding.factor = factor
+        var sentences = [finding.text]
+        if factor.isOfModels {
+            sentences += [choiceByRank(along: factor)].compactMap(\.self)
+        } else if factor.kind == .checkpoint, isTested, finding.kind == .undecided {
+            sentences += bestMeans(along: factor)
+        }
+        finding.text = sentences.filter { !$0.isEmpty }.joined(separator: " ")
         return finding
     }
 
     private func subject(_ factor: Factor) -> String {
+        if factor.isOfModels {
+            let names = design.variants.map(\.id).filter { competes($0, along: factor) }.map { name(of: $0) }
+            return "The choice between \(Phrase.list(names, atMost: 4, of: context.rowNoun))"
+        }
         let isPhrase = factor.kind == .model || factor.name == VariantSetting.weights
         return isPhrase ? name(of: factor).withCapital : name(of: factor)
     }
 
-    private func notTested(_ factor: Factor) -> Finding {
+    private func notTested(_ factor: Factor, isExplainedAbove: Bool) -> Finding {
+        guard !isExplainedAbove else {
+            return Finding(
+                kind: .undecided, title: "\(subject(factor)): not tested,", text: "for the reason above.")
+        }
         // A defect explains only the metrics that reward it, and those of single videos need the fewest samples.
         let directed = metrics.filter { $0.direction != .neither }
         let unconfounded = directed.filter { confounds(in: $0).isEmpty }
@@ -125,6 +141,8 @@ extension PageTestSet {
         var claims = equivalent.map { metric in
             Claim(.equivalent, allContrasts, in: metric, tests: contrasts.compactMap { test($0, metric) })
         }
+        let untested = metrics.filter { metric in !contrasts.contains { test($0, metric)?.isTested == true } }
+        let gap = untested.isEmpty ? "" : " Not tested: \(Phrase.names(untested))."
         if questions.isEmpty, !equivalent.isEmpty {
             let scope =
                 equivalent == metrics && metrics.count > 1 ? "any metric of the table" : names(equivalent)
@@ -136,7 +154,7 @@ extension PageTestSet {
             }
             return Finding(
                 kind: .equivalent, title: "\(subject(factor)) makes no practical difference",
-                text: "to \(scope)\(condition).", claims: claims)
+                text: "to \(scope)\(condition)." + gap, claims: claims)
         }
 
         claims += questions.map { question in
@@ -149,7 +167,8 @@ extension PageTestSet {
         let hasUntestedPairs = contrasts.contains { contrast in
             !metrics.contains { test(contrast, $0)?.isTested == true }
         }
-        var text = "No difference is significant\(hasUntestedPairs ? " in the pairs that were tested" : "")"
+        var text = "No difference is significant"
+        if hasUntestedPairs || !untested.isEmpty { text = "No tested difference is significant" }
         if questions.isEmpty {
             text = "The tested pairs are equivalent, but not every pair was tested"
         } else if equivalent.isEmpty {
@@ -157,10 +176,10 @@ extension PageTestSet {
         } else {
             text += ", but there may be one that matters in \(names(questions.map(\.metric)))"
         }
-        let isChoiceOfModel = factor.kind == .model && !isBlock
+        let isChoiceOfModel = factor == .variants && !isBlock
         let title =
             isChoiceOfModel
             ? "Which \(context.noun) is better is undecided." : "\(subject(factor)): undecided."
-        return Finding(kind: .undecided, title: title, text: text + ".", claims: claims)
+        return Finding(kind: .undecided, title: title, text: text + "." + gap, claims: claims)
     }
 }

@@ -72,9 +72,11 @@ extension PageTestSet {
             }
         }
 
-        let tested = metrics.filter { metric in
+        let anyTested = metrics.filter { metric in
             allPanels.contains { test($0.contrast, metric)?.isTested == true }
         }
+        // The right side means better, which more motion is not.
+        let tested = anyTested.filter(\.measuresQuality).unlessEmpty ?? anyTested
         // Distribution metrics are tested on another scale, so they have no interval to draw.
         let withIntervals = tested.filter(context.videoMetrics.contains)
         let allRows = withIntervals.isEmpty ? tested : withIntervals
@@ -100,7 +102,7 @@ extension PageTestSet {
             title: title,
             subtitle: ChartSubtitle(
                 withIntervals.isEmpty ? "each row has its own scale" : explanation, labels: chartLabels),
-            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title + " (right is higher)" },
+            rows: rows.map { $0.measuresQuality ? $0.titleWithArrow : $0.title },
             panels: panels.map(\.title),
             points: rows.map { metric in
                 panels.map { panel in test(panel.contrast, metric).map { point(of: $0, in: metric) } }
@@ -114,21 +116,16 @@ extension PageTestSet {
         let others = competitorIDs.filter { id in !removals.contains { $0.variant == id } }
         var changes: [Change] = []
         if reference == .best {
-            let ranked = [leader].compactMap(\.self) + context.variantsByRank(in: metrics)
-            if let baseline = ranked.first(where: { hasVariant($0) && isTested($0) }) {
+            let ranked =
+                [leader].compactMap(\.self) + context.representatives.map(\.id) + context.variantsByRank
+            if let baseline = ranked.first(where: { hasVariant($0) && isTested($0, against: competitorIDs) })
+            {
                 changes = others.filter { $0 != baseline }.map { Change(from: baseline, to: $0, step: nil) }
             }
         } else if let metric = metrics.first {
             changes = others.compactMap { change(to: $0, in: metric) }
         }
         return (removals + changes).uniqued { Set([$0.baseline, $0.variant]) }
-    }
-
-    private func isTested(_ variant: String) -> Bool {
-        competitorIDs.contains { other in
-            other != variant
-                && metrics.contains { test(VariantContrast(other, against: variant), $0)?.isTested == true }
-        }
     }
 
     /// Orders differences by their size, but puts every significant one above all others.

@@ -4,6 +4,9 @@ import Statistics
 extension Factor {
     /// A pseudo-factor that has a level for each variant. It serves to compare whole variants.
     static let variants = Factor(name: Factor.modelName, kind: .model, levels: [])
+
+    /// Whether its levels are models, which may have several variants each.
+    var isOfModels: Bool { kind == .model && self != .variants }
 }
 
 // Lists the comparisons along a factor, and names their variants and levels.
@@ -20,15 +23,17 @@ extension PageTestSet {
     var testedFactors: [Factor] {
         // The averages and interactions within a block are not among the report's tests.
         guard !isBlock else { return [.variants] }
+        let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
         // With several settings, the default need not lie in a row with the best variant, so whole variants are compared.
         let hasDefault = variants.contains { $0.isDefault == true }
         if hasDefault, design.variedSettings.count > 1, design.factors.components.isEmpty {
-            return [.variants]
+            return planned.filter(\.isOfModels) + [.variants]
         }
-        let planned = design.factors.filter { factor in design.steps.contains { $0.factor == factor.name } }
         // Factors say nothing about a variant that differs from every other in several of them.
-        let isCovered = design.covers(design.variants.map(\.id)) || planned.contains { $0.kind == .model }
-        return isCovered ? planned : planned + [.variants]
+        let isCovered = design.covers(design.variants.map(\.id)) || planned.contains(where: \.isOfModels)
+        if isCovered { return planned }
+        let hasModels = design.variants.count > context.representatives.count
+        return planned + (hasModels ? design.factors.filter(\.isOfModels) : []) + [.variants]
     }
 
     /// Whether all combinations of several components were run.
@@ -43,31 +48,41 @@ extension PageTestSet {
         factor == .variants ? id : design.level(of: id, in: factor)
     }
 
-    /// The groups of variants that differ in nothing else.
+    /// The groups of variants that differ in nothing else. Models need not have the same factors, so their representatives are
+    /// one group.
     private func slices(along factor: Factor) -> [[String]] {
-        factor == .variants ? [design.variants.map(\.id)] : design.slices(along: [factor])
+        guard factor.kind == .model else { return design.slices(along: [factor]) }
+        let ids = design.variants.map(\.id)
+        if factor.isOfModels { return [ids.filter(Set(context.representatives.map(\.id)).contains)] }
+        // Only a representative meets other models.
+        let models = ids.grouped { design.variant($0)?.model }
+        return isBlock || models.count == ids.count ? [ids] : models
     }
 
-    /// Returns the variants that one variant is compared with along a factor. Models need not have the same factors, so every
-    /// variant of another model is a rival.
+    /// Returns the variants that one variant is compared with along a factor.
     func rivals(of id: String, along factor: Factor) -> [String] {
-        let slice = slices(along: factor.kind == .model ? .variants : factor).first { $0.contains(id) } ?? []
-        return slice.filter {
-            level(of: $0, in: factor) != level(of: id, in: factor) && represents($0, in: factor)
-        }
+        let slice = slices(along: factor).first { $0.contains(id) } ?? []
+        return slice.filter { level(of: $0, in: factor) != level(of: id, in: factor) }
     }
 
-    /// Whether a variant may stand for its level. Against other models, an ablated model is represented only by its full
-    /// variant.
-    func represents(_ id: String, in factor: Factor) -> Bool {
-        factor.kind != .model || factor == .variants || !design.isAblationAmongRivals(id)
+    func competes(_ id: String, along factor: Factor) -> Bool {
+        guard design.variant(id) != nil, level(of: id, in: factor) != nil else { return false }
+        return !factor.isOfModels || context.representatives.contains { $0.id == id }
+    }
+
+    func isTested(_ variant: String, against others: [String]) -> Bool {
+        others.contains { other in
+            other != variant
+                && metrics.contains { test(VariantContrast(other, against: variant), $0)?.isTested == true }
+        }
     }
 
     /// The planned comparisons, and each level against the first.
     ///
     /// - Parameter isComplete: whether all pairs of levels are wanted. Few levels always get them.
     func pairs(along factor: Factor, isComplete: Bool = false) -> [VariantContrast] {
-        let planned = design.steps.filter { $0.factor == factor.name }.map { VariantContrast([$0]) }
+        let steps = design.steps.filter { $0.factor == factor.name && factor.kind != .model }
+        let planned = steps.map { VariantContrast([$0]) }
         guard factor.kind != .component else { return planned }
         let others = slices(along: factor).flatMap { slice in
             isComplete || slice.count <= Self.fewLevels

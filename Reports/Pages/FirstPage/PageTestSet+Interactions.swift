@@ -7,7 +7,9 @@ extension PageTestSet {
     /// A line for each set of factors that interact. A factorial design also says so if none do.
     var interactions: [Finding] {
         guard !isBlock else { return [] }
-        var findings = design.interactions.compactMap { interaction in
+        // That two trainings take different courses says nothing about which to choose.
+        let stated = design.interactions.filter { Set($0.factors.map(\.kind)) != [.model, .checkpoint] }
+        var findings = stated.compactMap { interaction in
             finding(about: interaction.contrast, of: interaction.factors.map { name(of: $0) })
         }
         for factorial in design.factorials {

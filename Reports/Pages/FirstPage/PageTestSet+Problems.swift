@@ -90,7 +90,11 @@ extension PageTestSet {
         let title = entries.contains(where: \.doubt.isOfPair) ? "Not like for like." : "Some scores mislead."
         let setSizeWarnings = warnings { if case .unequalSets = $0 { true } else { false } }
         return entries.notes(for: .user).texts.map { Finding(kind: .doubt, title: title, text: $0) }
-            + setSizeWarnings.map { Finding(kind: .doubt, title: "Not like for like.", text: $0) }
+            + setSizeWarnings.map {
+                Finding(
+                    kind: .doubt, title: "Not like for like.",
+                    text: $0 + " Use the same samples and equally many seeds.")
+            }
     }
 
     private var failures: Finding? {
@@ -106,11 +110,19 @@ extension PageTestSet {
         let owner = owners.count == 1 && content.variants.count > 1 ? ", all of \(labels[owners[0].id])" : ""
         let stages = Set(content.allFailures.map(\.stage))
         let metrics = content.metrics.filter { stages.contains($0.id) }
-        let scope = unusableVideos.isEmpty ? " in \(Phrase.names(metrics))" : ""
+        let counts = metrics.map { metric in
+            Set(content.allFailures.filter { $0.stage == metric.id }.map(\.video)).count
+        }
+        var scope = unusableVideos.isEmpty ? " in \(Phrase.names(metrics))" : ""
         var sentences = ["The means leave them out."]
+        if unusableVideos.isEmpty, counts.contains(where: { $0 != videos.count }) {
+            scope = " in some metric"
+            let each = zip(counts, metrics).map { "\($0) in \(name($1))" }
+            sentences.insert("Failed: \(Phrase.list(each, atMost: 5, of: "metric")).", at: 0)
+        }
         if !unusableVideos.isEmpty, !partlyScoredVideos.isEmpty {
             sentences.append(
-                "\(CountText.text(partlyScoredVideos.count, "other video lacks", "other videos lack")) a score in \(names(metrics))."
+                "\(CountText.text(partlyScoredVideos.count, "other video lacks", "other videos lack")) a score in \(Phrase.names(metrics, last: "or"))."
             )
         }
         return Finding(
@@ -128,9 +140,10 @@ extension PageTestSet {
         let listed = Phrase.list(short.map { labels[$0.variantID] }, atMost: 2, of: context.noun)
         // A deleted checkpoint is set apart for a single video.
         let incomplete = content.variants.filter { $0.isIncomplete == true }.map(\.id)
-        let lack = short.contains { incomplete.contains($0.variantID) } ? "videos" : "many samples"
+        let lack =
+            short.contains { incomplete.contains($0.variantID) } ? "videos" : "samples that the others have"
         return Finding(
-            kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") \(lack)",
-            text: "and cannot be ranked with the others.")
+            kind: .failures, title: "\(listed) \(short.count == 1 ? "lacks" : "lack") \(lack).",
+            text: "Such means are not ranked; marks and findings compare only the shared samples.")
     }
 }

@@ -275,7 +275,7 @@ extension ReproducedTable {
             let address =
                 hasPublished
                 ? links.publishedTable(value.source.name, other.fileName)
-                : links.categories(value.source.name)
+                : links.section(value.source.name, FirstPage.Links.categoriesAnchor)
             return [.reference("\(Phrase.name(value.metric)) (Table \(other.number))", to: address)]
         }
         guard !entries.isEmpty else { return spans }

@@ -155,8 +155,12 @@ struct SetUp {
                 let groups = testSet.content.failureGroups
                 guard let commonest = groups.first(where: { $0.videos.contains(where: videos.contains) })
                 else { return nil }
+                let alike = videos.intersection(
+                    groups.filter { $0.reason == commonest.reason }.flatMap(\.videos))
+                let reasons = groups.filter { $0.videos.contains(where: videos.contains) }.map(\.reason)
+                let share = Set(reasons).count > 1 ? "one of several reasons, for \(alike.count): " : ""
                 return
-                    "\(testSet.fraction(videos.count)) \(verb)\(scope(testSet)) (\(Phrase.start(of: commonest.reason, words: 45)))"
+                    "\(testSet.fraction(videos.count)) \(verb)\(scope(testSet)) (\(share)\(Phrase.start(of: commonest.reason, words: 45)))"
             }
             let stopping = EarlyStopping(testSet.context.report)
             return [

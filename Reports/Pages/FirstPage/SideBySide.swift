@@ -71,15 +71,17 @@ extension PageTestSet {
             columns: variantIDs.map { name(of: $0) }, rows: rows, remark: remark, caption: choice.caption)
     }
 
-    /// Returns the ids of the variants that there is room for, in table order. The compared ones and the real clips are
-    /// preferred.
+    /// Returns the ids of the variants that there is room for, in table order. Every model's representative is among them, and
+    /// the compared variants and the real clips are preferred.
     private func shownVariants(among all: [Variant], _ leading: CategoryResults.Column?) -> [String] {
         let available = all.filter { !$0.competes || haveSameBlock($0.id, leading?.variantID ?? $0.id) }
         let ids = available.map(\.id)
         var wanted = [content.baseline(), leading?.change?.baseline, leading?.variantID].compactMap(\.self)
         wanted += available.filter { $0.isReal == true }.map(\.id)
         if let last = context.lastCheckpoint { wanted.append(last) }
-        let chosen = (wanted + ids).uniqued().filter(ids.contains).prefix(Self.mostVideos)
+        let representatives = context.representatives.map(\.id).filter(ids.contains)
+        let room = max(Self.mostVideos, representatives.count)
+        let chosen = (representatives + wanted + ids).uniqued().filter(ids.contains).prefix(room)
         return ids.filter(chosen.contains)
     }
 

@@ -73,7 +73,8 @@ package struct VariantLabels {
             design.level(of: id, in: factor).map { level($0, of: factor) }
         }
         guard let variant = design.variant(id), !levels.isEmpty, design.factors.components.isEmpty,
-            design.hiddenFactors.isEmpty, report.selection.names.variants[id] == nil
+            design.hiddenFactors.isEmpty, report.selection.names.variants[id] == nil,
+            self[id] != variant.model
         else { return self[id] }
         let settings = levels.joined(separator: ", ")
         let hasOneModel = design.variants.allSatisfy { $0.model == variant.model }

@@ -39,7 +39,7 @@ package struct HTMLRenderer: DocumentRenderer {
         let animation =
             items.isEmpty ? nil : page.sideBySide.map { FirstPage.Animation(path: "", videos: $0) }
         let links = FirstPage.Links(
-            details: FirstPage.Links.detailsAnchor, categories: { _ in FirstPage.Links.categoriesAnchor },
+            details: FirstPage.Links.detailsAnchor, section: { $1 },
             files: gallery == nil ? [] : [.reference("Play all videos", to: "#gallery")])
         let first = firstPage(
             page.document(chart: chart, animation: animation, links: links), videos: animation?.videos)

@@ -344,7 +344,7 @@ extension PaperTable {
             rows.count > 1 && !measured.isEmpty && rule != .ranks
                 ? "Bold: best of your models in a \(line)"
                     + (rule == .ties
-                        ? ", or not significantly worse." : "; italics: not significantly worse.")
+                        ? ", or not significantly worse." : "; italics: equivalent to it, or undecided.")
                 : nil,
             showsPublished ? results.note(on: table, subject: subject) : nil,
         ]

@@ -40,7 +40,7 @@ struct DetailsPage {
         let isDriftMain = drift.hasLongVideos
 
         let opening = [.heading(1, context.title)] + summary.weightsNotice + blocks(StoppingSection.self)
-        let factors = blocks(FactorSection.self)
+        let factors = blocks(FactorSection.self, EqualMotionSection.self)
         let overview =
             blocks(SummarySection.self, TotalsSection.self, SubjectSection.self)
             + blocks(WorstCaseSection.self) + people + blocks(SampleSection.self)
@@ -61,7 +61,8 @@ struct DetailsPage {
             TotalsSection.self,
             WorstCaseSection.self, PublishedSection.self, MissingSection.self, FailureSection.self,
             ComparisonSection.self, UndecidedSection.self, IntervalSection.self, DistributionSection.self,
-            CategorySection.self, DriftSection.self, VarianceSection.self, CorrelationSection.self,
+            CategorySection.self, DriftSection.self, EqualMotionSection.self, VarianceSection.self,
+            CorrelationSection.self,
             VideoSection.self, RuntimeSection.self, ProvenanceSection.self,
         ]
         let settings = SettingsSummary(context.content.variants, context.design).section

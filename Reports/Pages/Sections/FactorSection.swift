@@ -39,21 +39,28 @@ struct FactorSection: ReportSection {
         let rows = scoredMetrics.filter(\.measuresQuality).compactMap { metric -> [Table.Cell]? in
             let order = context.bestFirst(in: metric).filter { design.variant($0)?.levels.isEmpty == false }
             guard order.count > 1, !design.variedSettings.isEmpty else { return nil }
-            let tests = order.dropFirst().map { report.test(VariantContrast($0, against: order[0]), metric) }
-            let isTested = tests.allSatisfy { $0?.isTested == true }
-            let tiedIDs = Set(zip(order.dropFirst(), tests).filter { $1?.verdict != .worse }.map(\.0))
-            let others = content.variants.filter { tiedIDs.contains($0.id) }.map(\.title)
-            let tied = others.isEmpty ? "none" : SettingsSummary.list(others)
+            func names(where isMeant: (Assessment?) -> Bool) -> String {
+                let others = content.variants.filter { variant in
+                    order.dropFirst().contains(variant.id)
+                        && isMeant(report.test(VariantContrast(variant.id, against: order[0]), metric))
+                }
+                return others.isEmpty ? "none" : others.map(\.title).joined(separator: ", ")
+            }
             let isDisputed = context.aggregates.isDisputed(order[0], in: metric)
             let best = isDisputed ? NumberFormat.missing : content.title(of: order[0])
-            return [metric.titleWithArrow, best, isTested ? tied : "not tested"].map {
-                Table.Cell($0)
-            }
+            let equivalent = names { $0?.verdict == .equivalent }
+            let open = names { ($0?.verdict ?? .notEnoughData) == .notEnoughData }
+            return [metric.titleWithArrow, best, equivalent, open].map { Table.Cell($0) }
         }
         guard !rows.isEmpty else { return nil }
-        return Table(
-            "best-\(names.noun)s", "The best \(names.noun) in each metric.",
-            "Tied: not significantly worse than it.", Table.texts("Metric", "Best value", "Tied"), rows)
+        var table = Table(
+            "best-\(names.noun)s", "The \(names.noun) with the best mean in each metric.",
+            "Equivalent: shown to be as good, within the margin. Undecided or not tested: they may be as good, or far worse. "
+                + "The others are significantly worse.",
+            Table.texts("Metric", "Best value", "Equivalent", "Undecided or not tested"), rows)
+        let caveat = PageTestSet(whole: context).motionLineOfPlainTable
+        table.add(notes: [caveat?.text(isBrief: true).withCapital].compactMap(\.self))
+        return table
     }
 
     /// A row for each variant, with its levels and means. Where motion and consistency trade off, the metrics of motion come
@@ -211,8 +218,8 @@ extension FactorSection {
         let words =
             switch effect.verdict {
             case .equivalent, .notEnoughData: effect.words
-            case .better where !isInteraction: "helps"
-            case .worse where !isInteraction: "harms"
+            case .better where !isInteraction: metric.merit?.gain.wordsOfEffect ?? effect.words
+            case .worse where !isInteraction: metric.merit?.loss.wordsOfEffect ?? effect.words
             default: effect.difference > 0 ? "positive" : "negative"
             }
         return context.differenceCell(

@@ -208,10 +208,9 @@ extension ReportSection {
         _ name: String, _ metrics: [MetricInfo], count: ((MetricInfo) -> Int)? = nil,
         unranked: [String: String] = [:], cell: (MetricInfo, Variant) -> Table.Cell
     ) -> Table {
-        let ranked = Dictionary(grouping: metrics.filter { unranked[$0.id] == nil }, by: \.family)
-        let families: [MetricFamily?] = MetricFamily.allCases + [nil]
+        let ranked = Dictionary(grouping: metrics.filter { unranked[$0.id] == nil }, by: MetricHeading.init)
         let groups =
-            (families.map { ($0?.title ?? "Others", ranked[$0] ?? []) }
+            (MetricHeading.allCases.map { ($0.rawValue, ranked[$0] ?? []) }
             + [("Not ranked", metrics.filter { unranked[$0.id] != nil })]).filter { _, members in
                 !members.isEmpty
             }
@@ -237,13 +236,23 @@ extension ReportSection {
     }
 }
 
-extension MetricFamily {
-    var title: String {
-        switch self {
-        case .realism: "Close to real videos"
-        case .inputImage: "Faithful to the input image"
-        case .motion: "Motion"
-        case .text: "Text"
-        }
+/// The groups of a table's metrics, in their order.
+private enum MetricHeading: String, CaseIterable {
+    case realism = "Close to real videos"
+    case consistency = "Consistency"
+    case inputImage = "Faithful to the input image"
+    case motion = "Motion"
+    case text = "Text"
+    case others = "Others"
+
+    init(_ metric: MetricInfo) {
+        self =
+            switch metric.family {
+            case .realism: .realism
+            case .inputImage: metric.inputs?.contains(.firstFrame) == true ? .inputImage : .consistency
+            case .motion: .motion
+            case .text: .text
+            case nil: .others
+            }
     }
 }

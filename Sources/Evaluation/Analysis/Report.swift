@@ -68,11 +68,11 @@ public struct Report: Sendable {
         throws
     {
         try content.validate()
-        let content = content.withFactors
+        let content = content.withFactors.withoutSelfComparisons
         self.init(ReportAnalysis(content, bootstrap, isRanked: isRanked))
     }
 
-    private init(_ analysis: ReportAnalysis) {
+    init(_ analysis: ReportAnalysis) {
         self.analysis = analysis
         boxedContent = analysis.content
         shownAggregates = analysis.aggregates

@@ -248,11 +248,6 @@ extension RunConfiguration {
     }
 }
 
-extension Collection {
-    /// The collection, or nil if it is empty. Stored plans omit empty fields.
-    var unlessEmpty: Self? { isEmpty ? nil : self }
-}
-
 extension Compute {
     /// The name of the CPU tier or the kind of device, which is recorded with new results.
     package var kernels: String { device == .cpu ? "\(tier)" : device.kind }

@@ -49,6 +49,7 @@ extension ScoreFact.Kind {
         case .otherInputFrame(let samples):
             return
                 "in \(CountText.text(samples, "sample")), the input image is not the frame at which the reference clip starts"
+        case .frameOptions(let words): return "frames\(owners) were selected with \(words)"
         case .pairedByTime: return "frames\(owners) are paired with their references by time"
         case .pairedByIndex:
             return "frames\(owners) are paired by number, although the references may have another frame rate"

@@ -45,6 +45,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         /// So many input images are not the frame at which their clip starts.
         case otherInputFrame(samples: Int)
         case pairedByTime, pairedByIndex, croppedReferences
+        /// These options have chosen the frames.
+        case frameOptions(String)
 
         // References that are read as they are.
         case separateReferences(videos: Int)
@@ -57,7 +59,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
                 assumedRate, unseenFrames, assumedStride,
                 assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
                 pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
-                otherReferenceLength, otherReferenceRate, withoutPrompts, filesWithoutRow, missedInputs
+                otherReferenceLength, otherReferenceRate, withoutPrompts, filesWithoutRow, missedInputs,
+                frameOptions
         }
 
         package static let differentClips = Kind.condition("the variants have different reference clips")

@@ -30,12 +30,14 @@ extension Variant {
     /// The kind of weights that pages and charts name. The small model is stored as `demo`, but has a name of its own instead.
     package var namedWeights: Provenance? { standIn == .small ? nil : weights }
 
+    /// A report keeps no generator for its variants, so the bundled models are known by their titles.
+    package static let bundledTitles = ["ConsistI2V", "Look-back"]
+
     /// A title or a model's name as it is shown: `small model` or `demo ConsistI2V` instead of `ConsistI2V`, so that a built-in
     /// model never passes for the published one. A name that the user has chosen stays.
     package func shown(_ name: String) -> String {
         let published = String(name.prefix { $0 != " " })
-        // A report keeps no generator for its variants, so the bundled models are known by their titles.
-        guard ["ConsistI2V", "Look-back"].contains(published) else { return name }
+        guard Self.bundledTitles.contains(published) else { return name }
         switch standIn {
         case .small:
             let suffix = name.dropFirst(published.count)

@@ -27,3 +27,8 @@ extension Sequence where Element: Hashable {
     /// The elements in their order, each once.
     package func uniqued() -> [Element] { uniqued(by: \.self) }
 }
+
+extension Collection {
+    /// The collection, or nil if it is empty.
+    package var unlessEmpty: Self? { isEmpty ? nil : self }
+}

@@ -284,7 +284,10 @@ struct CompareCommand: ExampleCommand {
                 + table.text
                 + "\n"
         }
-        let remarks = gate.comparison.notices + gate.comparison.caveats + gate.remarks + [gate.conclusion]
+        let remarks =
+            gate.comparison.notices + gate.comparison.caveats + gate.remarks + gate.categoryFindings + [
+                gate.conclusion
+            ]
         return (tables + remarks.map(\.withoutControlCharacters.withWrappedLines)).joined(separator: "\n")
     }
 

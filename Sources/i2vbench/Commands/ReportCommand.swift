@@ -122,11 +122,10 @@ struct ReportCommand: ShortHelpCommand {
         // The table of worst cases has paths of videos, which are too wide for a terminal. It is printed as a list there.
         request.options.listsRows = request.subject == "worst-cases" && names.isEmpty && out == nil
 
-        // The images are named after the file, so that two figures can share a folder.
-        if let outputFile, excerpt.name == nil, request.kind == .figure,
-            request.showsFrames || outputFile.format != .latex
-        {
+        // Images and labels are named after the file, so that two exports can share a folder and a paper.
+        if let outputFile, excerpt.name == nil, request.kind == .figure || outputFile.format == .latex {
             request.options.name = FileSlug.text(outputFile.nameWithoutEnding, fallback: request.subject)
+            request.options.earlierLabel = outputFile.latexLabel
         }
         return request
     }

@@ -127,9 +127,16 @@ struct SummaryTable {
     }
 
     /// The page's rows of events. The detailed screen names the videos above the table instead.
+    private var eventRows: [MainTable.EventRow] { isDetailed ? [] : main.eventRows }
+
+    /// The rows of events that compare several variants of the table.
+    private var tabledEvents: [MainTable.EventRow] {
+        eventRows.filter { row in categories.isEmpty && variants.count { row.counts[$0.id] != nil } > 1 }
+    }
+
+    /// The events of a single model, whose table has no column for them.
     private var events: [String] {
-        guard !isDetailed else { return [] }
-        return main.eventRows.flatMap { row in
+        eventRows.filter { row in !tabledEvents.contains { $0.title == row.title } }.flatMap { row in
             let counts = main.variants.compactMap { variant in
                 row.counts[variant.id].map {
                     main.variants.count == 1 ? $0 : "\($0) (\(main.labels[variant.id]))"
@@ -160,6 +167,7 @@ struct SummaryTable {
     }
 
     private static let mostCategories = 24
+    private static let widthOfEventTitles = 30
 
     /// The categories that get a column or a row. There are none unless there is exactly one model.
     private var categories: [String] {
@@ -215,8 +223,11 @@ struct SummaryTable {
                 + $0.metric.direction.arrow
         }
         let columns = measures.indices.map { column in aligned(series.map(\.cells[column])) }
-        var table = ConsoleTable([heading], numbers: titles)
-        table.rows = series.indices.map { row in [series[row].title] + columns.map { $0[row] } }
+        let events = tabledEvents
+        var table = ConsoleTable([heading], numbers: titles + events.map(\.title))
+        table.rows = series.indices.map { row in
+            [series[row].title] + columns.map { $0[row] } + events.map { $0.counts[variants[row].id] ?? "" }
+        }
         return table
     }
 
@@ -247,6 +258,14 @@ struct SummaryTable {
                 row(
                     name(isDetailed ? metric.id : metric.title, of: measure), arrow: metric.direction.arrow,
                     columns.map { $0[index] }, videos: videos(measure)))
+        }
+        for events in tabledEvents {
+            // A long title would push the variants into further tables.
+            let lines = events.title.wrapped(
+                to: max(Self.widthOfEventTitles, table.rows.map(\.[0].count).max() ?? 0))
+            table.rows += lines.indices.map { index in
+                row(lines[index], variants.map { index == 0 ? events.counts[$0.id] ?? "" : "" })
+            }
         }
         return table
     }

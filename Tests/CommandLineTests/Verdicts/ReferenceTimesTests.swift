@@ -44,6 +44,34 @@ struct ReferenceTimesTests {
         let results = try footage.results("\(score) \(common)")
         #expect(means(results)[0] == 100 && means(results)[1] != 100)
         #expect(results.outcome("psnr") == withheld)
+        #expect(try !output(of: "\(score) \(common)").contains("--allow"))
+    }
+
+    @Test func realClipsAreNotComparedWithThemselves() throws {
+        try footage.write("real", .init(rate: 24, seconds: 2))
+        try footage.write("a", .init(seconds: 2, drift: 12))
+        let results = try footage.results(
+            "sweep real --model a --align time --real-clips --metrics psnr,flicker")
+        #expect(results.mean("psnr", of: "a") != nil)
+        #expect(results.mean("psnr", of: "real clips") == nil)
+        #expect(results.mean("temporal_flickering", of: "real clips") != nil)
+    }
+
+    @Test(.withReports) func aTableForAPaperNeedsNoEditing() throws {
+        try footage.write("real", .init(rate: 24, seconds: 5))
+        for name in ["a", "b"] { try footage.write(name, .init(seconds: 2, drift: 12)) }
+        try footage.project.run(line: "\(score) --align time --out out")
+        func export(to file: String, _ options: String) throws -> String {
+            try footage.project.run(line: "report out --table summary --out \(file) \(options)")
+            return try footage.project.text(file)
+        }
+        for style in ["plain", "full"] {
+            let latex = try export(to: "\(style).tex", "--style \(style)")
+            #expect(latex.contains("\\label{tab:\(style)}"))
+            #expect(latex.split(separator: "\n").filter { $0.contains("align time") }.map(\.first) == ["%"])
+        }
+        _ = try export(to: "old.tex", "--name main")
+        #expect(try export(to: "old.tex", "--style plain").contains("\\label{tab:main}"))
     }
 
     @Test func aStrideGivesTheTimesWhateverTheLabel() throws {

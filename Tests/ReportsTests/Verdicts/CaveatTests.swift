@@ -255,6 +255,15 @@ struct CaveatTests {
                 video: video, frames: 16, framesPerSecond: 8, events: events,
                 series: [FrameSeries.motionMetric: motion])
         }
+        var moving = content(with: fault, metrics: [flicker, EqualMotion.flowMetric])
+        moving.metrics[0].frameCurve = FrameCurve(EqualMotion.similarityPart)
+        moving.timelines = rated.timelines.map {
+            var timeline = $0
+            timeline.series[flicker] = FrameSeries(
+                part: EqualMotion.similarityPart, frames: motion.frames, values: motion.values.map { 1 / $0 })
+            timeline.flow = motion
+            return timeline
+        }
         let question = ReportContent.People.Question(
             id: "q", text: "Better?", results: [], agreement: nil, agreementInterval: nil, needs: [],
             correlations: [.init(metric: flicker, category: nil, value: 0.5, interval: nil, videos: 12)])
@@ -267,7 +276,8 @@ struct CaveatTests {
         let quality = VBenchDimension.all.filter { $0.aspect == .quality }
         let vbench = quality.flatMap { [$0.metric(.short), $0.metric(.long)] } + ["i2v_subject"]
         return [
-            rated, seeded, stopped, content(with: fault, variants: PlantedScores.pair, metrics: vbench),
+            rated, moving, seeded, stopped,
+            content(with: fault, variants: PlantedScores.pair, metrics: vbench),
             content(with: fault, variants: VerdictContent.variants(Ablation.factorialRows)),
             content(with: fault, variants: SampleContent.grid.variants),
             content(with: fault, variants: (1...4).map { Variant(id: "step_\($0)000") }),

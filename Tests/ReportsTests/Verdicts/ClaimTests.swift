@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test func harmIsHeadedAsHarmAndNamesWhatWasOff() throws {
-        let first = try page(ablation([0, -2, 0])).findings[1]
+        let first = try page(ablation([0, -2, 0], metrics: ["clipsim"])).findings[1]
         #expect(first.plain.hasPrefix("T.Cond does harm. Without it (FrameInit already off):"))
         #expect(first.claims.map(\.variants) == [[Self.chain[2].id]])
     }
@@ -111,9 +111,10 @@ import Testing
             content.stopping = StoppingRule(
                 metrics: [Self.subject], variants: variants, seed: 0, order: (0..<320).map { "s\($0)" })
         }
-        let claims = try page(content).claims
-        #expect(Set(claims.filter { $0.finding != nil }.map(\.kind)) == [.better])
-        #expect(claims.contains { $0.kind == .equivalent })
+        let stated = try page(content).claims.filter { $0.finding != nil }
+        #expect(stated.contains { $0.kind == .better })
+        let equivalent = stated.filter { $0.kind == .equivalent }.flatMap { $0.variants + $0.baselines }
+        #expect(equivalent.contains("step_400") && !equivalent.contains("step_100"))
     }
 
     @Test func quotedNumbersAreThoseOfTheTestedSamples() throws {

@@ -171,7 +171,7 @@ import Testing
         #expect(clear.titles == ["w/o FrameInit"])
         let close = try bold(content((0..<8).map { [$0 % 2 == 0 ? 0.1 : -0.09] }))
         #expect(close.titles == ["w/o FrameInit"])
-        #expect(close.text.contains("Bold: best; italics: not significantly worse."))
+        #expect(close.text.contains("Bold: best; italics: equivalent to it, or undecided."))
     }
 
     @Test func fourSamplesCannotShowADifference() throws {

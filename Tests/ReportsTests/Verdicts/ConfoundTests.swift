@@ -267,7 +267,7 @@ struct ConfoundTests {
                 .init(sample: score.video.sample, contents: score.video.variantID, format: format))
         }
         let page = try WrittenPage(content)
-        #expect(page.findings.count == 1)
+        #expect(try PlantedScores.page(content).findings.map(\.kind) == [.doubt, .undecided])
         #expect(page.findings[0].split(separator: " ").count < 60)
         #expect(
             page.text.matches(of: #/--[a-z]+ [a-z]+/#).filter { $0.0 == "--protocol common" }.count

@@ -55,7 +55,7 @@ import Testing
         let cells = try cells(report)
         #expect(cells.map(\.emphasis) == [.none, .best, .none])
         #expect(cells[2].suffix.contains("(n=20)"))
-        #expect(report.allFindings[0].hasPrefix("C lacks many samples"))
+        #expect(report.allFindings[0].hasPrefix("C lacks samples"))
         #expect(report.allFindings[1].contains("Against A: better in CLIPSIM (+30"))
         let text = MarkdownRenderer().render(report.document)
         #expect(text.contains("Not ranked with the others: “C” (20 of 100 samples)."))
@@ -110,7 +110,7 @@ import Testing
         #expect(try cells(report).map(\.emphasis) == [.second, .best, .none])
         #expect(
             MarkdownRenderer().render(report.document).contains(
-                "Bold: best; italics: not significantly worse."))
+                "Bold: best; italics: equivalent to it, or undecided."))
         report.bold = .ties
         #expect(try cells(report).map(\.emphasis) == [.best, .best, .none])
         #expect(

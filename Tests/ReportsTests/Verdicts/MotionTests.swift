@@ -15,7 +15,7 @@ import Testing
         let report = try PlantedScores.report(content)
         let page = FirstPage(report)
         #expect(page.findings.map(\.outcome) == [.lessMotion])
-        #expect(Set(page.claims.map(\.kind)) == [.higher])
+        #expect(Set(page.claims.map(\.kind)) == (models == 2 ? [.higher] : [.higher, .equivalent]))
         #expect(page.marks() == (models == 2 ? [nil, .movesMore] : [.movesLess, nil, .movesLess]))
         #expect(page.table.cell(page.table.measures[0], variants[1]).emphasis == .none)
         #expect(page.tableText.contains("DYNAMIC_DEGREE ↑"))
@@ -34,7 +34,7 @@ import Testing
             return metric == Self.motion ? 18 : -loss
         }
         let page = try PlantedScores.page(content)
-        #expect(page.findings[0].outcome == .lessMotion)
+        #expect(page.findings[0].outcome == (loss > 0 ? .steadier : .lessMotion))
         #expect(Set(page.statedKinds) == (loss > 0 ? [.better, .higher, .lessMotion] : [.higher]))
     }
 
@@ -84,9 +84,7 @@ import Testing
         #expect(comparison.caveats.count { $0.contains(": new ") } == caveats)
     }
 
-    @Test(arguments: [(0.0, Outcome.helps), (80, .lessMotion)]) func aGainInPSNRWithLessMotionIsNoHelp(
-        flow: Double, outcome: Outcome
-    ) throws {
+    @Test(arguments: [0.0, 80]) func aGainInPSNRIsNoHelp(flow: Double) throws {
         let variants = VerdictContent.variants([Ablation(), Ablation(spatialConditioning: false)])
         let content = PlantedScores.content(variants, metrics: ["psnr", "dynamic_degree@flow"]) {
             variant, metric, _ in
@@ -94,7 +92,7 @@ import Testing
             if metric == "psnr" { return isFull ? 200 : 0 }
             return isFull ? 0 : flow
         }
-        #expect(try PlantedScores.page(content).findings[0].outcome == outcome)
+        #expect(try PlantedScores.page(content).findings[0].outcome == .closer)
     }
 
     /// `new` is better in a metric that favours static videos, and its pixels change a quarter as much.
@@ -117,9 +115,7 @@ import Testing
         }
         let page = try PlantedScores.page(content)
         #expect(page.statedKinds.contains(.lessMotion) == (motion == -40))
-        #expect(page.findings[0].outcome == (motion == -40 ? .lessMotion : .helps))
-        // Only motion that was shown to be equivalent needs no line.
-        #expect(page.findings.contains { $0.kind == .motion } == (motion != 0))
+        #expect(page.findings[0].outcome == .steadier)
     }
 
     @Test func aGainBeyondStillnessIsAnEffect() throws {

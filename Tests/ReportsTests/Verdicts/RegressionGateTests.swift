@@ -132,7 +132,7 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         MarkdownRenderer().render(report.document).withoutPadding
     }
 
-    @Test func checkpointsAreInNumericOrderWithTheBestAndItsTies() throws {
+    @Test func checkpointsAreInNumericOrderWithTheBestAndItsOpenRivals() throws {
         let found = try report([
             "step_1000": scores(shift: -0.2), "step_10000": scores(shift: 0.1),
             "step_2000": scores(shift: -0.1),
@@ -142,7 +142,7 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         let table = MarkdownRenderer().render(found.namedTables).withoutPadding
         let order = table.matches(of: #/\n\| (step_\w+) \|/#).prefix(4).map(\.1)
         #expect(order == ["step_1000", "step_2000", "step_10000", "step_20k"])
-        #expect(text.contains("| CLIPSIM ↑ | step_10000 | step_20k |"))
+        #expect(text.contains("| CLIPSIM ↑ | step_10000 | none | step_20k |"))
         let chart = try #require(found.charts.first { $0.path == "assets/checkpoints-clipsim.svg" })
         #expect(
             chart.description.contains(#/30\.0+ at 1000, 40\.0+ at 2000, 60\.0+ at 10000, 59\.90* at 20000/#))
@@ -152,7 +152,7 @@ private func scores(_ count: Int = 20, shift: Double = 0, noise: Double = 0) -> 
         let text = markdown(
             try report(["epoch=1": scores(3), "epoch=2": scores(3, shift: 0.1), "epoch=3": scores(3)]))
         #expect(text.contains("3 samples cannot show a significant difference"))
-        #expect(text.contains("| CLIPSIM ↑ | epoch=2 | not tested |"))
+        #expect(text.contains("| CLIPSIM ↑ | epoch=2 | none | epoch=1, epoch=3 |"))
     }
 
     @Test func numberedModelsAreNoCheckpoints() throws {

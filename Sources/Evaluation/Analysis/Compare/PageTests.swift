@@ -13,6 +13,8 @@ struct PageTests: Sendable {
 
     private let ids: VariantContrast
     private let sharedReport: Report?
+    /// The values of the two models alone, the baseline's first.
+    let contentOfPair: Deferred<ReportContent>
     private let evidenceOfPair: Deferred<Evidence>
 
     /// The ids of the two models in that evidence. Their own ids cannot serve, because two runs often use the same id.
@@ -27,7 +29,7 @@ struct PageTests: Sendable {
     ) {
         ids = VariantContrast(model.variant.id, against: baseline.variant.id)
         sharedReport = shared
-        evidenceOfPair = Deferred {
+        let contentOfPair = Deferred {
             let first = model.report.content
             var content = ReportContent(
                 title: first.title, testSet: first.testSet, variants: [], metrics: metrics, scores: [],
@@ -41,6 +43,11 @@ struct PageTests: Sendable {
             ])
             content.add(baseline, as: Self.roles.baselines[0])
             content.add(model, as: Self.roles.variants[0])
+            return content
+        }
+        self.contentOfPair = contentOfPair
+        evidenceOfPair = Deferred {
+            let content = contentOfPair.value
             return Evidence(content, Design(content.variants), Aggregates(content, [:], .forMeansAlone))
         }
     }

@@ -63,6 +63,8 @@ package final class RunComparison: Sendable {
     package let doubts: [String]
     /// One entry for each pair and metric, including those that were not tested.
     package let columns: [PairedColumns]
+    /// The values of each of `pairs` alone.
+    private let contentsOfPairs: [Deferred<ReportContent>]
 
     /// The conditions under which one pair of models was scored in one metric.
     package struct PairedColumns: Sendable {
@@ -140,12 +142,14 @@ package final class RunComparison: Sendable {
         // Step 3: test. All pairs and test sets share one error rate.
         var findings: [PairedFinding] = []
         var doubts: [Doubt.Entry] = []
+        var contentsOfPairs: [Deferred<ReportContent>] = []
         for comparer in comparers {
             let tests = PageTests(
                 .init(report: run, variant: comparer.variant),
                 against: .init(report: baseline, variant: comparer.baseline),
                 in: shared, metrics: metrics, margins: margins, allowed: allowed,
                 families: comparers.count * one.testSetCount)
+            contentsOfPairs.append(tests.contentOfPair)
             for entry in paired
             where entry.comparer.pair == comparer.pair
                 && !metricsWithGaps.contains(entry.columns.model.metric.id)
@@ -159,6 +163,7 @@ package final class RunComparison: Sendable {
             }
         }
         self.findings = findings
+        self.contentsOfPairs = contentsOfPairs
         self.doubts = doubts.notes(for: .user).texts
         // A changed setting that a doubt already names gets no notice.
         let settingsWithDoubts = doubts.compactMap { ProtocolChange.settings[$0.doubt.kind]?.rawValue }
@@ -482,5 +487,22 @@ extension RunComparison {
             .compactMap { start, models in
                 models.isEmpty ? nil : "\(start) \(Phrase.quoted(models))."
             }
+    }
+}
+
+extension RunComparison {
+    /// The report of one pair alone in some metrics, as `score BASELINE MODEL` would give it.
+    ///
+    /// - Parameter names: the titles of the two.
+    package func report(of pair: Pair, in metrics: [MetricInfo], called names: Pair) -> Report? {
+        guard var content = pairs.firstIndex(of: pair).map({ contentsOfPairs[$0].value }) else { return nil }
+        let ids = Set(metrics.map(\.id))
+        content.metrics.removeAll { !ids.contains($0.id) }
+        content.scores.removeAll { !ids.contains($0.metric) }
+        content.setValues.removeAll { !ids.contains($0.metric) }
+        content.variants[0].title = names.baseline
+        content.variants[0].isBaseline = true
+        content.variants[1].title = names.variantID
+        return Report(ReportAnalysis(content, run.bootstrap, isRanked: true))
     }
 }

@@ -121,13 +121,24 @@ extension [Doubt.Entry] {
         let names = flatMap(\.variants).uniqued()
         let kinds = grouped(by: \.doubt.kind).sorted { $0[0].doubt.kind < $1[0].doubt.kind }.map { alike in
             let kind = alike[0].doubt.kind
-            let details = alike.values(of: names).flatMap { kind.text(ofValues: $0) }
+            let details = alike.values(of: names).flatMap { kind.text(ofValues: $0) } ?? alike.extentOfDefect
             return kind.title + (details.map { " (\($0))" } ?? "")
         }
         guard names.count > 2,
             let odd = names.first(where: { name in allSatisfy { $0.variants.contains(name) } })
         else { return "\(Self.list(names)) differ in \(Phrase.list(kinds))" }
         return "\(Self.list(names.filter { $0 != odd })) differ from “\(odd)” in \(Phrase.list(kinds))"
+    }
+
+    /// `in 1 of 16 videos of “A”`; nil unless the entries are about a defect that only some videos have.
+    private var extentOfDefect: String? {
+        let owners = compactMap { entry in entry.doubt.found.map { (name: entry.variants[0], found: $0) } }
+            .uniqued(by: \.name)
+        guard owners.contains(where: { $0.found.samples.count < $0.found.inspected }) else { return nil }
+        let counts = owners.map { name, found in
+            "\(found.samples.count) of \(CountText.text(found.inspected, "video")) of “\(name)”"
+        }
+        return "in " + Phrase.list(counts, atMost: 2, of: "variant")
     }
 
     /// Returns the values in which some variants differ, for entries of one kind. It is nil if there are too many to read, or if

@@ -73,3 +73,25 @@ extension [ReportContent.StoredVideo] {
         return flatMap { Match.all(of: $0, among: others[$0.sample] ?? [], seed: \.seed) }
     }
 }
+
+extension ReportContent {
+    /// The content without the values for which the real clips were compared with themselves. Those measure only compression.
+    var withoutSelfComparisons: ReportContent {
+        guard let real = variants.first(where: { $0.isReal == true })?.id else { return self }
+        let ids = Set(
+            metrics.filter { metric in
+                metric.inputs?.contains { input in
+                    [.realClip, .referenceSet].contains(input)
+                        || input == .firstFrame && metric.readsOnlyFirstFrame
+                } == true
+            }.map(\.id))
+        var content = self
+        content.scores.removeAll { $0.video.variantID == real && ids.contains($0.metric) }
+        content.setValues.removeAll { $0.variantID == real && ids.contains($0.metric) }
+        content.setGaps.removeAll { $0.variantID == real && ids.contains($0.metric) }
+        for index in content.timelines.indices where content.timelines[index].video.variantID == real {
+            for id in ids { content.timelines[index].series[id] = nil }
+        }
+        return content
+    }
+}

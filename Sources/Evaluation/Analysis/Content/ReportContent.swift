@@ -455,8 +455,9 @@ extension [Variant] {
 
     /// The variants with the short titles of ablations and controls. Built-in models keep their stored names.
     var withLabels: [Variant] {
-        let full = filter { $0.ablation == Ablation() }
-        return map { variant in
+        let variants = withoutConstantLevels
+        let full = variants.filter { $0.ablation == Ablation() }
+        return variants.map { variant in
             var short = variant
             if variant.isControl == true, !variant.title.hasSuffix(" (control)") {
                 short.title += " (control)"

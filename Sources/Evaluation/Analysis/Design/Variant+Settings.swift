@@ -107,3 +107,37 @@ extension Ablation {
         }
     }
 }
+
+extension [Variant] {
+    /// The variants without the levels in their titles that all variants of their model share: `Ours` for
+    /// `Ours (weights final_checkpoint)`. A model that nobody has named keeps them, because they say what it is.
+    var withoutConstantLevels: [Variant] {
+        let byModel = Dictionary(grouping: self, by: \.model)
+        return map { variant in
+            guard let model = variant.model, variant.hasGivenName else { return variant }
+            let components = variant.components.map(\.name)
+            let levels = (variant.settings ?? []).filter { $0.level != nil && !components.contains($0.name) }
+            let varied = levels.filter { setting in
+                byModel[model, default: []].contains { other in
+                    other.settings?.contains { $0.name == setting.name && $0.level != setting.level } == true
+                }
+            }
+            func title(with settings: [VariantSetting]) -> String {
+                let parts = settings.map { "\($0.name) \($0.level ?? "")" }
+                return parts.isEmpty ? model : "\(model) (\(parts.joined(separator: ", ")))"
+            }
+            guard variant.title.hasPrefix(title(with: levels)) else { return variant }
+            var short = variant
+            short.title = title(with: varied) + variant.title.dropFirst(title(with: levels).count)
+            return short
+        }
+    }
+}
+
+extension Variant {
+    /// Whether its model has another name than that of its training's folder or of a bundled generator.
+    fileprivate var hasGivenName: Bool {
+        guard let model, !Self.bundledTitles.contains(model) else { return false }
+        return weightsSetting?.checkpoint.map { !model.hasSuffix($0.training) } ?? true
+    }
+}

@@ -60,7 +60,7 @@ package struct Caveat: Sendable, Hashable {
         case .found(.assumedCut), .found(.assumedStride), .found(.assumedRate), .found(.pairedByTime),
             .found(.pairedByIndex),
             .found(.croppedReferences), .found(.separateReferences), .found(.unusedReferences),
-            .found(.unseenFrames):
+            .found(.unseenFrames), .found(.frameOptions):
             !invalidates
         default: false
         }

@@ -8,6 +8,8 @@ extension ReportContent {
         package var events: [VideoEvent]?
         /// The series that `FrameMeasure` describes, by metric id. `FrameSeries.motionMetric` has the change of the pixels.
         package var series: [String: FrameSeries]
+        /// The values whose mean is the flow magnitude, if that was measured.
+        package var flow: FrameSeries?
 
         package init(
             video: VideoKey, frames: Int, framesPerSecond: Double, events: [VideoEvent]?,
@@ -67,6 +69,7 @@ extension ReportContent {
         contents.flatMap(\.timelines).grouped(by: \.video).map { timelinesOfVideo in
             timelinesOfVideo.dropFirst().reduce(into: timelinesOfVideo[0]) { joined, other in
                 joined.events = joined.events ?? other.events
+                joined.flow = joined.flow ?? other.flow
                 joined.series.merge(other.series) { first, _ in first }
             }
         }

@@ -44,10 +44,10 @@ package struct FrameOptionEffects {
             }
             let changesAll = use.metrics.count == plan.metrics.count
             let scope = changesAll ? "all metrics" : use.metrics.joined(separator: ", ")
-            return .changing(
-                changesAll ? nil : use.metrics, of: use.variants,
-                "frames\(owners(of: use)) were selected with \(words) for \(scope)",
-                brief: "frames were selected with \(words)")
+            return .fact(
+                ScoreFact(
+                    .frameOptions(words), variants: use.variants, metrics: changesAll ? nil : use.metrics,
+                    note: "frames\(owners(of: use)) were selected with \(words) for \(scope)"))
         }
     }
 

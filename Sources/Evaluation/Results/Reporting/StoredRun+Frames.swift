@@ -19,7 +19,7 @@ extension StoredRun {
         let events = try store.events(run: record.id)
         var curves = [FrameSeries.motionMetric: FrameCurve.motion]
         for metric in plan.metrics { curves[metric.id] = metric.declaredCurve }
-        let parts = curves.values.map(\.part)
+        let parts = curves.values.map(\.part) + [EqualMotion.flowPart]
         let stored = Dictionary(grouping: try store.frameSeries(run: record.id, parts: parts), by: \.video)
         return finishedVideos.compactMap { video in
             guard let file = scoredFile(of: video), file.framesPerSecond > 0 else { return nil }
@@ -32,9 +32,14 @@ extension StoredRun {
                     curve.skipsConditioningFrames
                     ? found.series.restricted(to: predictedFrames(of: video)) : found.series
             }
-            return ReportContent.Timeline(
+            var timeline = ReportContent.Timeline(
                 video: key(video), frames: file.frames, framesPerSecond: file.framesPerSecond,
                 events: events[VariantVideo(video)], series: series)
+            timeline.flow =
+                stored[VariantVideo(video)]?.first {
+                    $0.metric == EqualMotion.flowMetric && $0.series.part == EqualMotion.flowPart
+                }?.series
+            return timeline
         }
     }
 
