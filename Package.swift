@@ -165,7 +165,10 @@ let package = Package(
         module("Records", ["Hashing"]),
         module(
             "Samples",
-            ["Records", "Files", "Hashing", "Media", "Tensor", .product(name: "Yams", package: "Yams")]),
+            [
+                "Records", "Files", "Hashing", "Media", "Statistics", "Tensor",
+                .product(name: "Yams", package: "Yams"),
+            ]),
         module(
             "Media",
             ["CKernels", "Records", "Tensor", "Files", "Hashing", "CImageIO", "CLibAV", "CWebP", "CZlib"]),

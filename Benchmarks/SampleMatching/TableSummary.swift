@@ -22,7 +22,10 @@ package struct TableSummary {
     /// - Parameter hasGrouped: whether equal first frames have joined samples.
     package init(_ check: TableCheck, matches: [String], seedNote: String? = nil, hasGrouped: Bool = false) {
         self.check = check
-        names = varyingNames(seedNote: hasGrouped ? nil : seedNote, hasGuessed: !matches.isEmpty)
+        // A note that gives two patterns has taken the place of the one on seeds.
+        if seedNote.map(matches.contains) != false {
+            names = varyingNames(seedNote: hasGrouped ? nil : seedNote, hasGuessed: !matches.isEmpty)
+        }
         let guessed = rows.indices.filter { index in
             VideoRow.Link.allCases.contains { rows[index].origin($0) == .guessed }
         }

@@ -188,7 +188,7 @@ final class TestSetTableTests {
         try data.write(to: "set/cat.png", "set/cat_b.png", "set/cat_c.png", "set/cat_d.png")
         let set = try data.read("cat: it runs\ncat_b: it sits", .prompts, ending: "txt")
         #expect(
-            rows(set) == ["cat.png|it runs|all", "cat_b.png|it sits|all", "cat_c.png|all", "cat_d.png|all"])
+            rows(set) == ["cat.png|it runs|all", "cat_b.png|it sits|all"])
     }
 
     @Test func theAdvisedPatternReadsSeveralTablesLikeOne() throws {

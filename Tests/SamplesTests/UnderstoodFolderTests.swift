@@ -309,14 +309,9 @@ struct UnderstoodFolderTests {
         #expect(throws: TestSetError.self) { try data.read(list, .prompts, ending: "txt") }
     }
 
-    @Test func aGuessMayNotLeaveTheRowsOfOtherFilesOver() throws {
+    @Test(arguments: ["", "val_"]) func aGuessMayNotLeaveRowsOver(prefix: String) throws {
         try data.write(to: "set/test_1.png", "set/test_2.png")
-        func table(_ prefix: String) -> String {
-            "id,prompt\n" + (1...4).map { "\(prefix)\($0),scene \($0)\n" }.joined()
-        }
-        #expect(try data.read(table(""), .prompts).samples.map(\.prompt) == ["scene 1", "scene 2"])
-
-        try data.write(table("val_"), to: "val.csv")
+        try data.write("id,prompt\n" + (1...4).map { "\(prefix)\($0),scene \($0)\n" }.joined(), to: "val.csv")
         var options = InputOptions()
         options.table = data.root + "/val.csv"
         let followed = try PrintedAdvice.followed(at: set, options: options)

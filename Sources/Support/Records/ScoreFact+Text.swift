@@ -18,6 +18,10 @@ extension ScoreFact.Kind {
             let files = CountText.text(count, "file has no row and is", "files have no row and are")
             return
                 "\(files) skipped: \(examples.joined(separator: ", "))\(count > examples.count ? ", …" : "")"
+        case .otherArrays(let count, let examples):
+            let files = CountText.text(count, "array is no video and is", "arrays are no videos and are")
+            return
+                "\(files) skipped: \(examples.joined(separator: ", "))\(count > examples.count ? ", …" : "")"
         case .missedInputs: return "no video\(owners) starts from its input image"
         case .condition(let text): return owners.isEmpty ? text : "\(text) (videos\(owners))"
         case .toyNetworks:

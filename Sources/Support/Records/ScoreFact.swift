@@ -14,6 +14,8 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case withoutPrompts(samples: Int, total: Int)
         /// So many files of its folder are no samples, because its tables have no row for them.
         case filesWithoutRow(count: Int, examples: [String])
+        /// So many array files of its folder are no samples, because they hold no pictures.
+        case otherArrays(count: Int, examples: [String])
 
         /// Any other condition, in a few words without a capital or a full stop.
         case condition(String)
@@ -60,7 +62,7 @@ package struct ScoreFact: Sendable, Hashable, Codable {
                 assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
                 pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
                 otherReferenceLength, otherReferenceRate, withoutPrompts, filesWithoutRow, missedInputs,
-                frameOptions
+                frameOptions, otherArrays
         }
 
         package static let differentClips = Kind.condition("the variants have different reference clips")

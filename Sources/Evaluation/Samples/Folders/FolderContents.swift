@@ -101,14 +101,16 @@ struct FolderContents {
             pictures: folder.files.filter { FileKind(path: $0) == .image && !animations.contains($0) })
     }
 
-    /// Replaces the videos by those that a pattern names.
+    static let arrayEndings = ["npy", "npz"]
+
+    /// Replaces the videos by some of them.
     mutating func keep(_ named: [Item]) { videos = named }
 
     /// Returns the path suffix of each video in a file: a single empty one, or the numbers in an array file with several
     /// videos.
     static func videos(in file: String) -> [String] {
         // A file that cannot be read fails later, with its reason, when it is scored.
-        guard ["npy", "npz"].contains(file.fileEnding), holdsSeveralVideos(file),
+        guard arrayEndings.contains(file.fileEnding), holdsSeveralVideos(file),
             case .videos(let count)? = try? MediaContents(of: file), count <= Limits.videosInArray
         else { return [""] }
         return (0..<count).map { String(MediaPath.of(video: $0, in: file).dropFirst(file.count)) }

@@ -45,6 +45,8 @@ package struct FolderScan {
     private(set) var pattern: InputPattern?
     /// The files of the samples that no manifest lists.
     private(set) var foundFiles: Set<String> = []
+    /// The selected array files of a test set that hold no pictures, such as trajectories, by their paths below the folder.
+    private(set) var otherArrays: [String] = []
     private var listed = ListedFiles()
     /// Whether a file called `manifest` was read.
     var hasManifest = false
@@ -74,9 +76,10 @@ package struct FolderScan {
         let hasTexts = !tree.files.allSatisfy { FileKind(path: $0).isMedia }
         let (unlistedFolders, issues) = try hasTexts ? addManifests() : (tree.folders, [])
         let folderPattern = pattern?.namesFolders == true ? userPattern : nil
-        let contents = FolderContents(
+        var contents = FolderContents(
             unlistedFolders, of: tree, findsFrames: purpose != .inputs || folderPattern != nil,
             leavesOutReal: purpose == .videos, listed: listed.all, pattern: folderPattern)
+        if purpose == .inputs { skipOtherArrays(in: &contents) }
         try collect(contents)
         if purpose == .inputs { joinReferences(areStated: pattern?.namesSampleFolders == true) }
         let areWanted = samples.map { isSelected($0) && (listed.all.isEmpty || isListed($0)) }
@@ -171,6 +174,23 @@ package struct FolderScan {
         let paths = Set(excluded.compactMap(\.video))
         for video in videos where video.files.count > 1 && paths.contains(tree.absolute(video.path)) {
             for _ in video.files.dropFirst() { counts.leaveOut(video.path.fileName, .excluded) }
+        }
+    }
+
+    private mutating func skipOtherArrays(in contents: inout FolderContents) {
+        let others = Set(
+            contents.videos.map(\.path).filter { path in
+                let file = tree.absolute(path)
+                return FolderContents.arrayEndings.contains(path.fileEnding)
+                    && !listed.ofSamples.contains(file)
+                    && FileDigests.current.answer("other data", about: file) {
+                        MediaContents.isOtherArray(file)
+                    }
+            })
+        contents.keep(contents.videos.filter { !others.contains($0.path) })
+        otherArrays = others.sorted().filter { path in
+            options.selects(tree.absolute(path), below: tree.root)
+                && pattern?.fits(tree.absolute(path)) != false
         }
     }
 

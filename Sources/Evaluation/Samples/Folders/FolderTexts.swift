@@ -333,13 +333,23 @@ extension FolderScan {
 extension FileTree {
     /// The lists and tables that the user has not excluded.
     func texts(_ options: InputOptions) -> [String] {
-        let endings =
-            ["txt", "caption", ManifestText.parquet, "xlsx", "xls", "ods"] + ManifestText.extensions
+        files(notExcludedBy: options) { Self.listEndings.contains($0.fileEnding) }
+    }
+
+    /// The remaining files that are no images or videos.
+    func unknownFiles(_ options: InputOptions) -> [String] {
+        files(notExcludedBy: options) {
+            !Self.listEndings.contains($0.fileEnding) && !FileKind(path: $0).isMedia
+        }
+    }
+
+    private static let listEndings =
+        ["txt", "caption", ManifestText.parquet, "xlsx", "xls", "ods"] + ManifestText.extensions
+
+    private func files(notExcludedBy options: InputOptions, where isMeant: (String) -> Bool) -> [String] {
         var exclusions = InputOptions()
         exclusions.exclude = options.exclude
-        return files.filter { endings.contains($0.fileEnding) }.map(absolute).filter {
-            exclusions.selects($0, below: root)
-        }
+        return files.filter(isMeant).map(absolute).filter { exclusions.selects($0, below: root) }
     }
 }
 

@@ -17,6 +17,8 @@ struct PromptSearch {
     private let defaultReading: Result<TestSetFiles, any Error>
     private var root = ""
     private var candidates: [PromptCandidate] = []
+    /// Whether the user's option or manifest has said where the prompts are, so that no other file is read.
+    private var isSettled = false
 
     /// Each candidate costs a few readings of the folder.
     private static let mostCandidates = 12
@@ -27,18 +29,17 @@ struct PromptSearch {
         defaultReading = Result { try TestSetFiles(reading: path, options: options) }
 
         let folder = FieldPattern.root(ofTestSet: path)
-        guard options.prompts == nil, options.table == nil, PathKind(at: folder) == .folder,
-            !ResultsLocation.holdsResults(folder)
+        guard PathKind(at: folder) == .folder, !ResultsLocation.holdsResults(folder),
+            let tree = try? FileTree.listing(folder)
         else { return }
+        root = tree.root
+        isSettled = options.prompts != nil || options.table != nil || hasDecisiveManifest(in: tree)
         let found = try? defaultReading.get()
         let unused = found.map { found in
             found.mayLackPrompts
                 ? found.unusedTexts : found.unusedTexts.filter(PromptCandidate.isNamedLikePrompts)
         }
-        guard unused != [], let tree = try? FileTree.listing(folder), !hasDecisiveManifest(in: tree) else {
-            return
-        }
-        root = tree.root
+        guard unused != [], !isSettled || found?.samplesWithoutRow.isEmpty == false else { return }
         candidates = PromptCandidate.all(among: unused ?? tree.texts(options), in: tree, options: options)
     }
 
@@ -95,7 +96,7 @@ extension PromptSearch {
     /// Returns the test set as a found table describes it, or nil unless exactly one of the strongest candidates adds
     /// information.
     private func describedTestSet() throws -> TestSetFiles? {
-        guard let kind = candidates.first?.kind, kind != .other else { return nil }
+        guard !isSettled, let kind = candidates.first?.kind, kind != .other else { return nil }
         let strongest = candidates.filter { $0.kind == kind }
         let known = ((try? defaultReading.get())?.samples ?? []).filter(\.hasPrompt)
         if kind == .labels, strongest.count > 1 || !known.isEmpty { return nil }
@@ -138,8 +139,8 @@ extension PromptSearch {
 // MARK: - Lists that stay unused
 
 extension PromptSearch {
-    /// Throws a question if one of the unused files would give the samples new prompts, or is needed but cannot be read. Each
-    /// answer is tried first, and is offered only if it adds prompts.
+    /// Throws a question if an unused file has sentences for samples without a prompt, would give them new prompts, or is needed
+    /// but cannot be read. Each answer is tried first, and is offered only if it adds prompts.
     ///
     /// - Parameter found: nil if the folder cannot be read without one of the candidates.
     private func requireUse(of possibleLists: [PromptCandidate], beside found: TestSetFiles?) throws {
@@ -153,17 +154,23 @@ extension PromptSearch {
         func mayBeLostPart(_ candidate: PromptCandidate) -> Bool {
             found?.unlistedFiles.isEmpty == false && describedEndings.contains(candidate.files[0].fileEnding)
         }
+        let strays = found.map { strayLists(among: possibleLists, beside: $0) } ?? []
+        func isStray(_ candidate: PromptCandidate) -> Bool {
+            strays.contains { $0.argument == candidate.argument }
+        }
         let suspects = possibleLists.filter { candidate in
             let isRival =
                 candidate.kind == .table
                 || candidate.files.contains(where: PromptCandidate.isNamedLikePrompts)
-            return (!hasAllPrompts || isRival || mayBeLostPart(candidate)) && mayHoldPrompts(candidate)
+            return !isSettled && (!hasAllPrompts || isRival || mayBeLostPart(candidate))
+                && (isStray(candidate) || mayHoldPrompts(candidate))
         }
 
         var unused: [PromptCandidate] = []
         var answers: [InputQuestion.Answer] = []
         var firstFailure: String?
-        for candidate in suspects.prefix(Self.mostCandidates) where !candidate.repeats(prompts) {
+        for candidate in suspects.prefix(Self.mostCandidates)
+        where isStray(candidate) || !candidate.repeats(prompts) {
             let claimsPrompts = candidate.claimsPrompts
             func addsPrompts(_ reading: InputQuestion.Trials.Reading) -> Bool {
                 let given = reading.samples.filter(\.hasPrompt)
@@ -172,36 +179,67 @@ extension PromptSearch {
                 return (claimsPrompts || areMostSentences)
                     && !Set(given.map(\.fileAndPrompt)).isSubset(of: known)
             }
-            let trials = trials(of: possibleAnswers(for: candidate))
+            let (trials, leavesRowsOver) = trials(of: possibleAnswers(for: candidate))
             var usefulReadings = trials.readings.filter(addsPrompts)
             if usefulReadings.isEmpty, claimsPrompts, known.isEmpty {
-                let ofFolders = self.trials(of: answersForSingleFolders(of: samples, candidate))
+                let ofFolders = self.trials(of: answersForSingleFolders(of: samples, candidate)).trials
                 usefulReadings = ofFolders.readings.filter(addsPrompts).map {
                     addingReferences(to: $0, among: samples)
                 }
             }
             let isNeeded =
                 known.isEmpty || (!hasAllPrompts || mayBeLostPart(candidate)) && candidate.isUnreadable
-            guard !usefulReadings.isEmpty || isNeeded && claimsPrompts else { continue }
+            guard
+                !usefulReadings.isEmpty || isNeeded && (claimsPrompts || leavesRowsOver) || isStray(candidate)
+            else { continue }
             unused.append(candidate)
             answers += usefulReadings.map(\.answer)
             if usefulReadings.isEmpty { firstFailure = firstFailure ?? trials.failure }
         }
+        unused = (unused + strays.prefix(Self.mostCandidates)).uniqued(by: \.argument)
         guard !unused.isEmpty else { return }
 
         let names = unused.map(\.argument).joined(separator: ", ")
         let pronoun = unused.flatMap(\.files).count == 1 ? "it has" : "they have"
         let exclusions = unused.map { InputQuestion.Change.exclude(pattern(excluding: $0)) }
+        let remedy = answers.isEmpty ? found.flatMap(plainTable) : nil
         answers.append(.init(if: "\(pronoun) no prompts for these samples", exclusions))
         let problem = "\(names) may hold the prompts, but would not be used"
         throw TestSetError.question(
-            InputQuestion(firstFailure.map { "\(problem): \($0)" } ?? problem, answers: answers))
+            InputQuestion(
+                firstFailure.map { "\(problem): \($0)" } ?? problem, answers: answers, otherwise: remedy))
     }
 
-    private func trials(of answers: [InputQuestion.Answer]) -> InputQuestion.Trials {
-        InputQuestion.Trials(of: answers) { changes in
-            try TestSetFiles(reading: changes.testSet ?? path, options: options.applying(changes)).samples
+    /// The unused files of any format that have sentences for samples without a prompt.
+    private func strayLists(among lists: [PromptCandidate], beside found: TestSetFiles) -> [PromptCandidate] {
+        guard !found.samplesWithoutRow.isEmpty, !root.isEmpty, let tree = try? FileTree.listing(root) else {
+            return []
         }
+        let prompts = StrayPrompts(for: found, below: root)
+        let unknown = PromptCandidate.unreadable(among: tree.unknownFiles(options), in: tree)
+        return (lists + unknown).filter { prompts.areIn($0.files) }
+    }
+
+    /// The advice for prompts that no option can read.
+    private func plainTable(for found: TestSetFiles) -> String? {
+        found.samplesWithoutRow.first?.file.map { file in
+            "write them into a table such as prompts.csv, with the header “file,prompt” and rows such as "
+                + "“\(file.trimmingPrefix(root + "/")),PROMPT”, and name it with --prompts"
+        }
+    }
+
+    /// An answer fails if it matches rows by a guess that leaves some over, since those are evidence against it.
+    private func trials(of answers: [InputQuestion.Answer]) -> (
+        trials: InputQuestion.Trials, leavesRowsOver: Bool
+    ) {
+        var leavesRowsOver = false
+        let trials = InputQuestion.Trials(of: answers) { changes in
+            let found = try TestSetFiles(reading: changes.testSet ?? path, options: options.applying(changes))
+            guard let guess = found.unexplainedGuess else { return found.samples }
+            leavesRowsOver = true
+            throw TestSetError.unmatched(guess)
+        }
+        return (trials, leavesRowsOver)
     }
 
     /// A download may have each sample in several folders: as an image, as a clip and as a mask. A list then fits only one at a

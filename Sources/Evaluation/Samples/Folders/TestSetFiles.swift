@@ -102,8 +102,11 @@ package struct TestSetFiles: Sendable {
             useImpliedCategories()
         }
 
-        let facts = [noteOnUnlistedFiles(at: path), noteOnMissingPrompts(at: path, options)].compactMap(
-            \.self)
+        let facts = [
+            Self.note(onSkipped: unlistedFiles, as: ScoreFact.Kind.filesWithoutRow, at: path),
+            Self.note(onSkipped: scan?.otherArrays ?? [], as: ScoreFact.Kind.otherArrays, at: path),
+            noteOnMissingPrompts(at: path, options),
+        ].compactMap(\.self)
         warnings = remarks.warnings
         if !options.columns.isEmpty, !remarks.hasColumns {
             warnings.append(
@@ -129,6 +132,8 @@ package struct TestSetFiles: Sendable {
 
     /// Whether every row was found by its name, and no two tables disagree.
     var hasCertainRows: Bool { !remarks.isUncertain }
+
+    var unexplainedGuess: String? { remarks.unexplainedGuess }
 
     mutating func noteDescription(by tables: [String]) {
         let others = tables.count > 1 ? " and \(tables.count - 1) more" : ""
@@ -212,7 +217,7 @@ package struct TestSetFiles: Sendable {
         unusedTexts = scan.unusedTexts
 
         let tree = scan.tree
-        let unused = Self.unusedMedia(in: tree, beside: scan.used, options).filter {
+        let unused = Self.unusedMedia(in: tree, beside: scan.used.union(scan.otherArrays), options).filter {
             scan.pattern?.fits(tree.absolute($0)) != false
         }
         hasUnusedInputs = unused.contains(where: FolderKind.input.holds)
@@ -333,10 +338,12 @@ package struct TestSetFiles: Sendable {
 // The notes that are shown before the first video is generated. The report's first page states these facts, so its tables need
 // no footnote about them.
 extension TestSetFiles {
-    private func noteOnUnlistedFiles(at path: String) -> Note? {
-        guard !unlistedFiles.isEmpty else { return nil }
-        let kind = ScoreFact.Kind.filesWithoutRow(
-            count: unlistedFiles.count, examples: Array(unlistedFiles.prefix(3)))
+    private static func note(
+        onSkipped files: [String], as reason: (_ count: Int, _ examples: [String]) -> ScoreFact.Kind,
+        at path: String
+    ) -> Note? {
+        guard !files.isEmpty else { return nil }
+        let kind = reason(files.count, Array(files.prefix(3)))
         return .fact(ScoreFact(kind, metrics: [], note: "\(path): \(kind.text())"))
     }
 

@@ -13,13 +13,14 @@ package struct FileName {
     private(set) var isInput = false
 
     /// - Parameter isPicture: whether to remove the marks of an input image, such as `_first_frame` or the folder `inputs`.
-    init(_ path: String, isPicture: Bool = false) {
+    /// - Parameter sampleNames: names that look like seeds, but are known to be those of samples.
+    init(_ path: String, isPicture: Bool = false, sampleNames: Set<String> = []) {
         let parts = path.utf8.split { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") }
             .map { String(Substring($0)) }.filter { $0 != "." }
         guard let file = parts.last else { return }
         folders = Array(parts.dropLast())
         leaf = Self.withoutEnding(file)
-        defer { joinSeed() }
+        defer { if !sampleNames.contains(leaf) { joinSeed() } }
         guard isPicture else { return }
         let (plain, depth) = (leaf, folders.count)
         leaf = Self.withoutFrame(leaf)

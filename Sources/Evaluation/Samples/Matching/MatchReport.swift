@@ -37,6 +37,8 @@ package struct MatchReport: Sendable, Hashable {
         }
     }
 
+    var leavesRowsAfterGuess: Bool { rule?.isExact == false && !unused.isEmpty }
+
     /// Returns one line for the matches of several models, or with several files. It has no example, because the summary of a
     /// run chooses its own by the first frames.
     package static func text(of reports: [MatchReport]) -> String? {

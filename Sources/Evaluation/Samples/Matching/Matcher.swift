@@ -1,3 +1,5 @@
+import Foundation
+
 /// The algorithm behind `SampleMatching`. It holds the names of all lists in one array, split into the parts that the rules
 /// compare.
 ///
@@ -19,6 +21,8 @@ struct Matcher {
         var words: [Word] = []
         // The words without the seed, or without a final number that may be one.
         var bare: [Word] = []
+        /// The text of `bare`.
+        var stem = ""
         var seed: Int32?
         // Whether the name says that its number is a seed, as `cat_seed7` does and `cat_7` does not.
         var hasCertainSeed = false
@@ -51,10 +55,19 @@ struct Matcher {
         var items: [Item] = []
         var vocabulary = Vocabulary()
         let paths = GeneratedName.withoutHashes(names.map { $0.map(\.path) })
+        // A table may call a sample `seed_03`.
+        let listed = use == .prompts ? (names.last ?? []).compactMap(\.path).filter(SeededName.isSeed) : []
+        let sampleNames = Set(listed.map { FileName($0).leaf })
         for (list, names) in names.enumerated() {
             lists.append(items.count..<items.count + names.count)
-            items += zip(names, paths[list]).map { Self.item($0, path: $1, list, use, &vocabulary) }
+            items += zip(names, paths[list]).map { name, path in
+                let file = path.map {
+                    FileName($0, isPicture: use == .images || use == .beside, sampleNames: sampleNames)
+                }
+                return Self.item(name, file, list, &vocabulary)
+            }
         }
+        Self.keepTellingCase(of: &items, &vocabulary)
         // List 1 has the pictures that lie among the videos. If some are named as inputs, the others are ignored.
         if use == .beside, items.contains(where: { $0.list == 1 && $0.isInput }) {
             for index in lists[1] where !items[index].isInput {
@@ -75,16 +88,14 @@ struct Matcher {
         self.vocabulary = vocabulary
     }
 
-    /// - Parameter path: the path to compare instead of `name.path`.
+    /// - Parameter file: the path to compare instead of `name.path`.
     private static func item(
-        _ name: SampleMatching.Name, path: String?, _ list: Int, _ use: SampleMatching.Use,
-        _ vocabulary: inout Vocabulary
+        _ name: SampleMatching.Name, _ file: FileName?, _ list: Int, _ vocabulary: inout Vocabulary
     ) -> Item {
         var item = Item(list: list, name: name)
         item.prompt = name.prompt.map { vocabulary.words($0) } ?? []
         item.content = name.content.map { vocabulary.exact($0) }
-        guard let path else { return item }
-        let file = FileName(path, isPicture: use == .images || use == .beside)
+        guard let file else { return item }
         item.isInput = file.isInput
         let seeded = SeededName(file.stem)
         item.folders = file.folders.map { vocabulary.exact($0) }
@@ -92,9 +103,31 @@ struct Matcher {
         item.leaf = file.leaf.isEmpty ? nil : vocabulary.exact(file.leaf)
         item.words = vocabulary.words(file.stem)
         item.bare = seeded.seed == nil ? item.words : vocabulary.words(seeded.stem)
+        item.stem = seeded.stem
         item.seed = seeded.seed.flatMap { vocabulary.words($0).first }
         item.hasCertainSeed = seeded.isCertain
         return item
+    }
+
+    /// Where two names of one folder differ only in letter case, the spelling becomes a word of that name in all lists.
+    private static func keepTellingCase(of items: inout [Item], _ vocabulary: inout Vocabulary) {
+        func spelling(_ text: String) -> String {
+            text.precomposedStringWithCanonicalMapping.filter(\.isLetter)
+        }
+        let twins = items.twins { [[Word($0.list)], $0.folders, $0.leaf == nil ? $0.prompt : $0.words] }
+            .filter {
+                Set($0.map { spelling($0.leaf == nil ? $0.name.text : $0.stem) }).count > 1
+            }
+        let telling = Set(twins.map { $0[0].leaf == nil ? $0[0].prompt : $0[0].bare }).subtracting([[]])
+        for (index, item) in items.enumerated() where !telling.isEmpty {
+            if telling.contains(item.prompt) {
+                items[index].prompt.insert(vocabulary.word(spelled: spelling(item.name.prompt ?? "")), at: 0)
+            }
+            guard telling.contains(item.bare) else { continue }
+            let word = vocabulary.word(spelled: spelling(item.stem))
+            items[index].bare.insert(word, at: 0)
+            items[index].words.insert(word, at: 0)
+        }
     }
 
     /// Whether the two names of every pair have the same prompt, as far as they have one.

@@ -1,4 +1,5 @@
 import Files
+import Statistics
 
 /// Decides, within each model, which videos are different seeds of the same sample.
 ///
@@ -39,28 +40,36 @@ struct ModelSamples {
     private(set) var rowNote: String?
     /// Says which seeds were guessed. Rows are better evidence, so it is nil if they have a note.
     private(set) var seedNote: String?
+    /// For each model whose names and numbered folders suggest different seeds: the pattern of each reading.
+    private var rivalPatterns: [(ofFolders: String, ofNames: String)] = []
     private let references: [String]
     /// Read only if a guess has to be checked. Reference videos that cannot be read are reported by the plan.
     private lazy var referenceNames = Set(
-        (try? VideoSet(references: references))?.samples.map { FileName($0.id).leaf } ?? [])
+        (try? VideoSet(references: references))?.samples.flatMap { [$0.id, FileName($0.id).leaf] } ?? [])
 
     /// - Parameter references: what `--reference` names.
     init(_ models: [ModelVideoFolder], references: [String]) {
         self.references = references
         let readings = readings(of: models)
+        var seedNotes = zip(readings, models).map { $0.note(on: $1) }
         for (number, model) in models.enumerated() {
             var ownVideos = Self.videos(of: model, number: number, readings[number])
             if !model.areSeedsCategories { joinVideosOfSameRow(of: &ownVideos) }
             groupEqualPrompts(of: &ownVideos)
+            if let example = groupNumberedFolders(of: &ownVideos, model, readings[number]) {
+                seedNotes[number] = seedNotes[number] ?? SeedReading.note(on: example, areSeeds: false)
+            }
             videos += ownVideos
         }
-        if rowNote == nil { seedNote = zip(readings, models).compactMap { $0.note(on: $1) }.first }
+        if rowNote == nil { seedNote = seedNotes.compactMap(\.self).first }
     }
 
     /// Whether videos can be seeds of one sample: they have equal inputs, and no separate reference videos.
     private mutating func mayBeOneSample(_ videos: [Sample]) -> Bool {
         videos.haveEqualInputs
-            && Set(videos.map { FileName($0.id).leaf }).intersection(referenceNames).count < 2
+            && [videos.map(\.id), videos.map { FileName($0.id).leaf }].allSatisfy { names in
+                referenceNames.intersection(names).count < 2
+            }
     }
 
     /// Reads the seeds in each model's names. Seeds are guessed for all models or for none.
@@ -70,7 +79,7 @@ struct ModelSamples {
             reading.guessedFamilies.map { family in family.map { model.videos[$0] } }
         }
         guard families.allSatisfy({ mayBeOneSample($0) }) else {
-            return models.map { SeedReading($0.videos.map { $0.matchingNames[0].text }, mayGuess: false) }
+            return models.map { SeedReading($0.names, mayGuess: false) }
         }
 
         let guessed = Set(readings.flatMap(\.seeded).compactMap { $0?.isGuessed == true ? $0?.sample : nil })
@@ -109,13 +118,60 @@ struct ModelSamples {
                 video.assign(sample: (file.folders + [stem]).joined(separator: "/"), seed: seed)
                 video.sampleID = video.sample
                 video.isStated = true
-            } else if let seeded = reading.seeded[index], let seed = seeded.seed {
+            } else if let seeded = reading.seeded[index], let seed = seeded.seed, !found.isListedLikeSeed {
                 video.assign(sample: seeded.sample, seed: seed)
                 if !seeded.isGuessed { video.name = name }
                 if seeded.hadTimeStamp { video.sampleID = seeded.sample }
             }
             return video
         }
+    }
+
+    /// Groups equal names in numbered folders, together with any groups that they already have.
+    ///
+    /// - Returns: one of the videos, or nil if there are none.
+    private mutating func groupNumberedFolders(
+        of videos: inout [Video], _ model: ModelVideoFolder, _ reading: SeedReading
+    ) -> Sample? {
+        guard model.mayGuessSeeds, !model.statesCategories else { return nil }
+        let open = videos.indices.filter {
+            !videos[$0].isStated && (videos[$0].group == nil || PresumedGroup.isLabel(videos[$0].group))
+        }
+        let families = NumberedFolders(open.map { videos[$0].sample }).families
+            .map { family in family.map { videos[open[$0]].found } }.filter { mayBeOneSample($0) }
+        guard let example = families.first?.first else { return nil }
+
+        var byFolders: [String: String] = [:]
+        for family in families { for video in family { byFolders[video.id] = family[0].id } }
+        let byNames = open.reduce(into: [String: String]()) { $0[videos[$1].found.id] = videos[$1].group }
+        let joined = RelatedSamples.groups([byFolders, byNames])
+        if reading.guess != nil, let patterns = Self.rivalPatterns(of: videos, model) {
+            rivalPatterns.append(patterns)
+        }
+        for index in open {
+            videos[index].group =
+                joined[videos[index].found.id].map(PresumedGroup.folderLabel) ?? videos[index].group
+        }
+        return example
+    }
+
+    private static func rivalPatterns(of videos: [Video], _ model: ModelVideoFolder) -> (String, String)? {
+        var byFolders = model.names
+        for family in NumberedFolders(byFolders).families {
+            for index in family { byFolders[index] = byFolders[family[0]] }
+        }
+        guard let ofFolders = VaryingNames(model.rows, samples: byFolders),
+            let ofNames = VaryingNames(model.rows, samples: videos.map { $0.group ?? $0.sample })
+        else { return nil }
+        return (ofFolders.argument.inSingleQuotes, ofNames.argument.inSingleQuotes)
+    }
+
+    /// Takes the place of `seedNote` if two readings fit.
+    var patternNote: String? {
+        guard !rivalPatterns.isEmpty else { return nil }
+        return "the numbers of the folders or those in the names may be seeds, so both make samples related; "
+            + "if the folders are seeds, use the pattern \(rivalPatterns.map(\.ofFolders).joined(separator: " ")); "
+            + "if they are categories, use \(rivalPatterns.map(\.ofNames).joined(separator: " "))"
     }
 
     /// Groups videos with equal prompts, since a list may repeat each prompt for its seeds. One or two prompts for all videos
@@ -140,7 +196,7 @@ struct ModelSamples {
     /// images, only stay a group.
     private mutating func joinVideosOfSameRow(of videos: inout [Video]) {
         let found = videos.map(\.found)
-        let files = found.map { FileName($0.id) }
+        let files = found.map { FileName($0.id, sampleNames: $0.isListedLikeSeed ? [$0.id.fileName] : []) }
         let rows = found.indices.filter { PresumedGroup.isLabel(found[$0].group) && !videos[$0].isStated }
             .grouped { [found[$0].group ?? ""] + files[$0].folders }
             .filter { row in row.map { found[$0] }.haveEqualInputs }
@@ -181,5 +237,12 @@ struct ModelSamples {
         rowNote =
             "videos that match the same row of the prompts count as seeds of one sample, such as "
             + "\(found[example[0]].id) and \(found[example[1]].id)"
+    }
+}
+
+extension Sample {
+    /// Whether its whole name looks like a seed, as `seed_03` does, but is that of its row.
+    fileprivate var isListedLikeSeed: Bool {
+        SeededName.isSeed(id.fileName) && row.listedName.map { FileName($0).leaf } == id.fileName
     }
 }

@@ -7,6 +7,10 @@ import Files
 package enum PresumedGroup {
     private static let prefix = "presumed: "
     private static let framePrefix = prefix + "first frame of "
+    private static let folderPrefix = prefix + "repeats of "
+
+    /// The value of `Sample.group` for equal names in numbered folders.
+    static func folderLabel(_ sample: String) -> String { folderPrefix + sample }
 
     /// The value for `Sample.group`.
     static func label(_ name: String) -> String { prefix + name }
@@ -21,12 +25,14 @@ package enum PresumedGroup {
     private static let mostLikelySeeds = 5
 
     /// Whether the groups count even if they are too few for a test. Four names with five numbers each are more likely four
-    /// prompts than four classes of clips; with ten numbers each, it is the other way round.
+    /// prompts than four classes of clips; with ten numbers each, it is the other way round. Repeats in numbered folders always
+    /// count.
     ///
     /// - Parameter labels: one for each sample in a group.
     package static func areLikelySeeds(_ labels: [String]) -> Bool {
         labels.allSatisfy(isLabel)
-            && labels.count <= mostLikelySeeds * Set(labels).count
+            && (labels.count <= mostLikelySeeds * Set(labels).count
+                || labels.contains { $0.hasPrefix(folderPrefix) })
     }
 
     /// Removes the labels that only one sample has.

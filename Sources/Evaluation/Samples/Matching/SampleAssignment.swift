@@ -78,7 +78,7 @@ struct SampleAssignment {
         self.choice = choice
         videos = gathered.videos
         seedNote = gathered.seedNote
-        notes = [gathered.rowNote, gathered.seedNote].compactMap(\.self)
+        notes = [gathered.rowNote, gathered.patternNote ?? gathered.seedNote].compactMap(\.self)
         table = VideoTable(models.flatMap(\.rows))
 
         guard models.count > 1, !shareStatedSamples else {

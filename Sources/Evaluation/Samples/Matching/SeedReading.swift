@@ -78,7 +78,6 @@ struct SeedReading {
         removeTimeStamps()
         readFinalNumbers()
         if guess == nil { readGroups() }
-        if guess == nil { readNumberedFolders() }
         if guess == nil, !hasCategories { readFoldersOfPrompts() }
         if guess == nil { readRepetitionsOfSeeds() }
     }
@@ -239,34 +238,6 @@ extension SeedReading {
         return !areCategories && videos <= mostVideos * families.count && (numbersRepeat || wordsDiffer)
     }
 
-    /// Groups equal names in folders that differ only in a number, as in `run0/cat` and `run1/cat`, or `42/cat` and `123/cat`.
-    private mutating func readNumberedFolders() {
-        func folderForm(_ index: Int) -> String? {
-            guard seeded[index] == nil, let folder = files[index].folders.last else { return nil }
-            let digits = folder.reversed().prefix(while: \.isNumber).count
-            return digits == 0 ? nil : folder.dropLast(digits) + "{seed}"
-        }
-        func label(_ index: Int) -> String? {
-            folderForm(index).map {
-                (files[index].folders.dropLast() + [$0, files[index].stem]).joined(separator: "/")
-            }
-        }
-        let families = names.indices.filter { label($0) != nil }.twins(by: label)
-        // `0/clip_1` and `1/clip_1` are more likely the clips of numbered classes.
-        let words = Set(families.map { files[$0[0]].stem.filter(\.isLetter) })
-        let coverMostNames = 2 * families.joined().count > names.count
-        guard words.count >= Self.fewestGroups, coverMostNames else { return }
-
-        for index in families.joined() {
-            let folders = files[index].folders
-            groups[index] = label(index)
-            seedsIfGroupsAreSamples[index] = Seeded(
-                sample: (folders.dropLast() + [files[index].stem]).joined(separator: "/"),
-                number: String(folders[folders.count - 1].reversed().prefix(while: \.isNumber).reversed()))
-        }
-        guess = Guess(example: families[0][0], areSeeds: false)
-    }
-
     /// Shorter names, such as `playing ice hockey`, are more likely those of classes.
     private static let fewestWordsOfPrompt = 4
 
@@ -310,21 +281,29 @@ extension SeedReading {
 
 extension SeedReading {
     init(_ model: ModelVideoFolder) {
-        self.init(
-            model.videos.map { $0.matchingNames[0].text },
-            mayGuess: model.given.options.guessesSeeds && !model.areSeedsCategories
-                && model.videos.contains { $0.statedSample == nil },
-            hasCategories: model.videos.contains { model.fields(of: $0)[FieldPattern.category] != nil })
+        self.init(model.names, mayGuess: model.mayGuessSeeds, hasCategories: model.statesCategories)
     }
 
-    /// - Parameter areSeeds: whether a test set has shown that the groups are samples.
-    func note(on model: ModelVideoFolder, areSeeds: Bool = false) -> String? {
-        guard let guess else { return nil }
-        let names = "names such as \(model.videos[guess.example].id)"
-        return areSeeds || guess.areSeeds
+    func note(on model: ModelVideoFolder) -> String? {
+        guess.map { Self.note(on: model.videos[$0.example], areSeeds: $0.areSeeds) }
+    }
+
+    static func note(on example: Sample, areSeeds: Bool) -> String {
+        let names = "names such as \(example.id)"
+        return areSeeds
             ? "guessed that \(names) contain a seed"
             : "\(names) may contain a seed, so they count as related samples"
     }
+}
+
+extension ModelVideoFolder {
+    var names: [String] { videos.map { $0.matchingNames[0].text } }
+
+    var mayGuessSeeds: Bool {
+        given.options.guessesSeeds && !areSeedsCategories && videos.contains { $0.statedSample == nil }
+    }
+
+    var statesCategories: Bool { videos.contains { fields(of: $0)[FieldPattern.category] != nil } }
 }
 
 extension SampleMatching {

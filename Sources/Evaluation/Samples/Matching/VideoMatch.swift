@@ -210,10 +210,15 @@ extension VideoMatch {
             }
         } else if let problem = match(&rows, by: rule, source: source) {
             let reading = SeedReading(model)
-            if reading.guess != nil,
-                match(&rows, spelled: reading.spelledNames, by: rule, source: source) == nil
-            {
-                seedNote = seedNote ?? reading.note(on: model, areSeeds: true)
+            let guesses = [
+                model.mayGuessSeeds ? NumberedFolders(model.names).spelledNames : nil,
+                reading.guess == nil ? nil : reading.spelledNames,
+            ]
+            let fitting = guesses.compactMap(\.self).first {
+                match(&rows, spelled: $0, by: rule, source: source) == nil
+            }
+            if let example = fitting?.firstIndex(where: { $0 != nil }) {
+                seedNote = seedNote ?? SeedReading.note(on: model.videos[example], areSeeds: true)
             } else {
                 failure = failure ?? .unmatched(problem)
             }

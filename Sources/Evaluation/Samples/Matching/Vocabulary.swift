@@ -39,6 +39,9 @@ struct Vocabulary {
         return Int32(texts.count - 1)
     }
 
+    /// A word of letters that keeps its case.
+    mutating func word(spelled letters: String) -> Word { exact(letters) << 1 }
+
     /// Splits a text into runs of letters in lower case, and runs of digits without leading zeros.
     mutating func words(_ text: String) -> [Word] {
         let isPlain = text.utf8.allSatisfy { $0 < 0x80 }

@@ -107,11 +107,15 @@ struct MomentColumns {
             } else if column.part != .span, let text = cell.singleText {
                 edges[column.part] = text
             } else if cell.singleText != nil || cell.isCompound && cell != .list([]) {
+                listed.unreadableCell = cell.singleText
                 return listed
             }
         }
         guard !edges.isEmpty else { return nil }
         listed.readings = units.compactMap { Self.moment(from: edges[.start], to: edges[.end], in: $0) }
+        listed.unreadableCell = [edges[.start], edges[.end]].compactMap(\.self).first { text in
+            units.allSatisfy { MomentCell(text)?.number(in: $0) == nil }
+        }
         return listed
     }
 

@@ -59,7 +59,12 @@ package struct MomentPlacement {
             for row in table where row.listed.certainty == .stated { try Self.check(row) }
             let evidence = Evidence(table)
             let decisions = Dictionary(grouping: table, by: evidence.decision)
-            try Self.requireAnswer(about: decisions[.ask, default: []].filter { !$0.startsAtZero })
+            let doubtful = decisions[.ask, default: []].filter { !$0.startsAtZero }
+            // No answer could use such a row.
+            for row in table where !doubtful.isEmpty && row.listed.certainty > .faint {
+                try Self.requireReading(row)
+            }
+            try Self.requireAnswer(about: doubtful)
             let applied = decisions[.apply] ?? []
             for row in applied {
                 samples[row.sample][keyPath: row.field] = MediaPath.of(row.readings[0], in: row.file)
@@ -96,13 +101,18 @@ package struct MomentPlacement {
         return rows
     }
 
+    private static func requireReading(_ row: Row) throws {
+        guard row.readings.isEmpty else { return }
+        let listed = row.listed
+        let found = listed.unreadableCell.map { ", found “\($0.prefix(60))”" } ?? ""
+        throw TestSetError.syntax(
+            file: listed.table, line: listed.line,
+            reason: "\(listed.columns): expected frame numbers, or times such as 12.5 or 00:01:02.50\(found)")
+    }
+
     private static func check(_ row: Row) throws {
         let listed = row.listed
-        if row.readings.isEmpty {
-            throw TestSetError.syntax(
-                file: listed.table, line: listed.line,
-                reason: "\(listed.columns): expected frame numbers, or times such as 12.5 or 00:01:02.50")
-        }
+        try requireReading(row)
         if row.extent != nil, row.fit == nil {
             throw TestSetError.syntax(
                 file: listed.table, line: listed.line,
@@ -196,11 +206,14 @@ package struct MomentPlacement {
         }
         let atBeginnings = InputQuestion.Answer(
             if: "each video is used from its beginning", [.column(.start, "none")])
+        // Rows with different moments of one file must not get the same input.
+        let mayBeIgnored = listed.certainty == .faint || !doubtful.contains(where: \.sharesFile)
         throw TestSetError.question(
             InputQuestion(
                 "\(listed.table): \(listed.columns) may give moments of longer videos in \(rows), such as line "
                     + "\(listed.line) (\(example.file.fileName))",
-                answers: atMoments + [atBeginnings], otherwise: lacksRate ? "add a column “fps”" : nil))
+                answers: atMoments + (mayBeIgnored ? [atBeginnings] : []),
+                otherwise: lacksRate ? "add a column “fps”" : nil))
     }
 }
 

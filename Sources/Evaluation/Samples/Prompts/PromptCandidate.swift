@@ -25,7 +25,7 @@ struct PromptCandidate {
     let argument: String
 
     /// The number of files that are inspected in a set of similar files.
-    private static let inspectedFiles = 3
+    static let inspectedFiles = 3
 
     /// - Parameter files: texts and tables in the tree.
     /// - Returns: the strongest first.
@@ -46,9 +46,7 @@ struct PromptCandidate {
             }
             let first = similarFiles.prefix(inspectedFiles).compactMap(table)
             if first.isEmpty {
-                let argument =
-                    similarFiles.count == 1 ? similarFiles[0] : names.wildcard(for: similarFiles[0])
-                others.append(PromptCandidate(kind: .other, files: similarFiles, argument: argument))
+                others.append(PromptCandidate(similar: similarFiles, names))
                 continue
             }
             let found = first + similarFiles.dropFirst(inspectedFiles).compactMap(table)
@@ -66,6 +64,12 @@ struct PromptCandidate {
             return PromptCandidate(kind: tables[0].kind, files: files, argument: wildcard(for: files))
         }
         return (candidates + others).sorted { $0.kind < $1.kind }
+    }
+
+    /// The files that no reader knows, those with a name for each sample together.
+    static func unreadable(among files: [String], in tree: FileTree) -> [PromptCandidate] {
+        let names = SampleNames(tree)
+        return files.grouped(by: names.wildcard).map { PromptCandidate(similar: $0, names) }
     }
 
     /// Whether each table lies among files of its own. Their columns may then differ.
@@ -105,6 +109,11 @@ struct PromptCandidate {
 // MARK: - Tables that name the files
 
 extension PromptCandidate {
+    private init(similar files: [String], _ names: SampleNames) {
+        self.init(
+            kind: .other, files: files, argument: files.count == 1 ? files[0] : names.wildcard(for: files[0]))
+    }
+
     private struct Table {
         var file: String
         var kind: Kind

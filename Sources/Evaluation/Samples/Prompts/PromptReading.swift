@@ -121,7 +121,7 @@ struct PromptReading {
             : withImages.first { withImages.count == 1 || ManifestColumns.image.contains($0.name) }
         let others = table.columns.indices.filter { !promptColumns.contains($0) }.map { table.columns[$0] }
         let ids = others.first { [.videos, .ids, .likelyIDs].contains(kind(of: $0, isAlone: false)) }
-        let hasHeader = records.count == table.lines.count
+        let hasHeader = table.columns.allSatisfy(\.hasHeader)
         let rows = table.lines.indices.map { row in
             PromptTable.Entry(
                 prompt: promptColumns.lazy.compactMap { table.columns[$0].cells[row] }.first ?? "",

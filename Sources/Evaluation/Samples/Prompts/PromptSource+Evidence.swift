@@ -35,9 +35,7 @@ extension PromptSource {
                 answers: [.init(if: "the files are named after their prompts", [.match(.name)])],
                 otherwise: Self.remedyForLines)
         } else {
-            guard assignment.mayBeOfOtherFiles(than: samples),
-                let (sample, row) = assignment.matching.pairs.last
-            else { return }
+            guard let (sample, row) = assignment.matching.pairs.last else { return }
             question = InputQuestion(
                 "\(file): no row has the name of a file, and matching \(rule.text) leaves rows over, such as "
                     + "“\(unused.name ?? "")”",
@@ -147,28 +145,6 @@ extension PromptAssignment {
             guard next < wordCounts.count, !matchedRows.contains(next) else { return false }
             return wordCounts[next] >= 2 * wordCounts[row]
         }
-    }
-
-    /// Whether the table may describe other files, such as another split of the dataset: `train_1` has been paired with the row
-    /// `test_1`, say. Unused rows alone do not show that.
-    fileprivate func mayBeOfOtherFiles(than samples: [Sample]) -> Bool {
-        func words(_ name: String) -> Set<Substring> {
-            Set(FileName(name).leaf.lowercased().split { !$0.isLetter })
-        }
-        let wordsOfFiles = matching.pairs.map { sample, _ in words(samples[sample].id) }
-        let wordsOfRows = matching.pairs.map { _, row in words(reading.entries[row].name ?? "") }
-        let wordsOfPairs = Array(zip(wordsOfFiles, wordsOfRows))
-
-        // A pair is confirmed if its names share a word that not all files have, as `out_fox` and `fox_hd` do.
-        let commonWords = wordsOfFiles.reduce(wordsOfFiles.first ?? []) { $0.intersection($1) }
-        let confirmed = wordsOfPairs.count { file, row in !file.subtracting(commonWords).isDisjoint(with: row)
-        }
-        let areMostConfirmed = 2 * confirmed > wordsOfPairs.count
-        if areMostConfirmed { return false }
-
-        // Otherwise, it is enough that a file has no row, or that both names of a pair have a word that the other lacks.
-        return !matching.unmatchedInFirstList.isEmpty
-            || wordsOfPairs.contains { file, row in !file.isSubset(of: row) && !row.isSubset(of: file) }
     }
 }
 

@@ -210,9 +210,9 @@ package struct PromptTable: Sendable {
     }
 
     private mutating func readColumns(of document: ManifestDocument, _ options: InputOptions) throws {
-        let records = try document.records()
-        var table = ColumnTable(records, header: document.header, file: file)
-        if document.header != nil { table.takeHeaderAsRowIfItIsOne() }
+        var rows = try TableRows(document, file: file, namesPaths: false)
+        let table = rows.columns(options)
+        let records = rows.records
         let roles = try ManifestRoles(table, options: options)
         let key = try roles.statedKey
         let prompts = try table.promptColumns(options, key: key)

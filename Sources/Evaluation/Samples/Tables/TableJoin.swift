@@ -112,10 +112,8 @@ struct TableJoin {
         if report.rule?.isExact != true || reading?.kind == PromptReading.Kind.none {
             remarks.isUncertain = true
         }
-        // A mapping of names to prompts counts as a table, although it has no columns.
-        if reading?.kind != PromptReading.Kind.none, tables.contains(where: ManifestText.isTable),
-            prompted.contains(where: \.hasPrompt)
-        {
+        if report.leavesRowsAfterGuess { remarks.unexplainedGuess = report.text }
+        if reading?.kind != PromptReading.Kind.none, !tables.isEmpty, prompted.contains(where: \.hasPrompt) {
             remarks.definesSamples = true
         }
         // The column may be a field of the samples' own records.

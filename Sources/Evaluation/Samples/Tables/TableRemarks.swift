@@ -9,10 +9,12 @@ struct TableRemarks: Sendable {
     var doubts: [Note] = []
     /// Whether any table with columns was read.
     var hasColumns = false
-    /// Whether a table with prompts was read. Files without a row are then no samples.
+    /// Whether a list with names and prompts was read. Files without a row are then no samples.
     var definesSamples = false
     /// Whether rows were matched with files by anything but their names, or two tables give one file different prompts.
     var isUncertain = false
+    /// Describes a match that was guessed and left rows over.
+    var unexplainedGuess: String?
     /// The files that have a row or a caption of their own.
     var describedFiles: Set<String> = []
     /// The names of the files in unused columns, such as masks or last frames.
@@ -54,6 +56,7 @@ struct TableRemarks: Sendable {
         hasColumns = hasColumns || other.hasColumns
         definesSamples = definesSamples || other.definesSamples
         isUncertain = isUncertain || other.isUncertain
+        unexplainedGuess = unexplainedGuess ?? other.unexplainedGuess
         describedFiles.formUnion(other.describedFiles)
         furtherFiles.formUnion(other.furtherFiles)
     }

@@ -23,8 +23,11 @@ struct TableRows {
     ///
     /// - Parameter namesPaths: whether its cells are paths, so that a first row without one is a header.
     init(file: String, namesPaths: Bool) throws {
+        try self.init(ManifestDocument(file: file, keepsRaggedRows: true), file: file, namesPaths: namesPaths)
+    }
+
+    init(_ document: ManifestDocument, file: String, namesPaths: Bool) throws {
         self.file = file
-        let document = try ManifestDocument(file: file, keepsRaggedRows: true)
         records = try document.records(idsMayNameFiles: !namesPaths)
         header = document.header
         guard let first = header, !namesPaths || first.contains(where: { FileKind(path: $0).isMedia }) else {

@@ -197,6 +197,17 @@ struct ArrayFile {
         }
     }
 
+    /// The headers of all arrays in a file.
+    fileprivate static func headers(in path: String) throws -> [NumpyHeader] {
+        if case .numpy = try FileSignature(path: path) {
+            return [try header(of: FileBytes(path: path), path: path)]
+        }
+        let archive = try ArchiveReader.zip(ofMedia: path)
+        return try archive.entries.filter { $0.name.hasSuffix(".npy") }.map {
+            try header(of: MemberBytes($0, of: archive, path: path), path: path)
+        }
+    }
+
     private static func isVideo(_ entry: ArchiveReader.Entry, of archive: ArchiveReader, _ path: String)
         -> Bool
     {
@@ -357,7 +368,7 @@ struct ArrayLayout: Equatable {
     }
 
     /// All orders of axes that fit a shape, such as `["THWC"]` for (16, 256, 256, 3).
-    private static func readings(_ shape: [Int]) -> [String] {
+    fileprivate static func readings(_ shape: [Int]) -> [String] {
         let known = [3: ["HWC", "THW"], 4: ["THWC", "TCHW", "CTHW"], 5: ["BTHWC", "BTCHW", "BCTHW"]]
         guard let layouts = known[shape.count], let last = shape.last else { return [] }
         let channelsLast = layouts[0]
@@ -405,4 +416,20 @@ struct ArrayLayout: Equatable {
 
     /// The axes as papers write them, `B×T×C×H×W`.
     var description: String { axes.map(String.init).joined(separator: "×") }
+}
+
+extension MediaContents {
+    /// Whether an array file is intact, but holds no pictures. A damaged one may be a video.
+    package static func isOtherArray(_ path: String) -> Bool {
+        func mayBePictures(_ header: NumpyHeader) -> Bool {
+            // An axis this short holds coordinates: those of points, or with three axes also of boxes and poses.
+            let mostCoordinates = header.shape.count > 3 ? 2 : 4
+            return ArrayElement(header.type) != nil
+                && ArrayLayout.readings(header.shape).contains { axes in
+                    zip(axes, header.shape).allSatisfy { !"HW".contains($0) || $1 > mostCoordinates }
+                }
+        }
+        guard let headers = try? ArrayFile.headers(in: path), !headers.isEmpty else { return false }
+        return !headers.contains(where: mayBePictures)
+    }
 }

@@ -73,6 +73,8 @@ package struct ListedMoment: Sendable, Hashable {
 
     /// The possible moments, one for each unit that the cells may have. The list is empty if they cannot be read.
     package var readings: [Moment] = []
+    /// The text of a cell that is no number or time.
+    package var unreadableCell: String?
     package var certainty: Certainty
     package var table: String
     package var line = 0
