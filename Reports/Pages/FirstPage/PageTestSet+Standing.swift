@@ -111,12 +111,25 @@ extension PageTestSet {
         let subject = name(of: variant, along: factor)
         let deciding = context.rankingMetrics
         let merits = deciding.compactMap(\.merit).uniqued()
+        if deciding.count == 1, let ahead = rival(aheadOf: variant, along: factor, in: deciding[0]) {
+            return
+                "\(subject) ranks first overall, although \(name(of: ahead, along: factor)) has the best mean "
+                + Phrase.names(deciding)
+        }
         guard merits != [.quality] else {
             return
                 "\(subject) has the best mean \(deciding.count == 1 ? "" : "rank in ")\(Phrase.names(deciding))"
         }
         guard !merits.isEmpty else { return "\(subject) is compared with the others" }
         return "\(subject) is \(Phrase.list(merits.map(\.superlative))) on average"
+    }
+
+    /// The rival with the best mean, if it beats the variant's. Its lead is then within the margin, or has earned no rank.
+    private func rival(aheadOf variant: String, along factor: Factor, in metric: MetricInfo) -> String? {
+        func value(_ id: String) -> Double { mean(id, metric).map { metric.sign * $0 } ?? -.infinity }
+        return rivals(of: variant, along: factor).filter { value($0) > value(variant) }.max {
+            value($0) < value($1)
+        }
     }
 
     /// The sentence that says which representatives the scores have chosen; nil if they have chosen none.

@@ -118,7 +118,7 @@ extension PageTestSet {
                 return (samples, "One sample from each of \(samples.count) categories.")
             }
             let value = (leading.change == nil ? "" : "difference in ") + name(leading.metric)
-            return (samples, "Each sample has the median \(value) of its category.")
+            return (samples, "Each sample shown has the median \(value) of its category.")
         }
         guard let leading, leading.change == nil else {
             let other = ordered[0].sample

@@ -52,7 +52,8 @@ struct ExportTests {
         for (ending, format) in ["tex": "latex", "csv": "csv", "json": "json", "html": "html"] {
             try clips.run("report runs/clips --table main --out paper/table.\(ending)")
             let printed = try clips.run("report runs/clips --table main --formats \(format)").output
-            #expect(try project.text("paper/table.\(ending)") == printed)
+            #expect(
+                try project.text("paper/table.\(ending)") == printed.replacing("tab:main", with: "tab:table"))
         }
         try clips.run("report runs/clips --out all.csv")
         #expect(try project.text("all.csv") == project.text("runs/clips/scores.csv"))

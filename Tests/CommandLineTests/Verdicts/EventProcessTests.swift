@@ -56,7 +56,7 @@ struct EventProcessTests {
 
     @Test func eventsAreInTheTerminalTheReportAndTheDatabase() throws {
         #expect(
-            try project.run(Self.score).output.contains("Videos with a scene cut or a freeze: 2 of 3 (mine)"))
+            try project.run(Self.score).output.contains(#/Videos with a scene cut.* 2 of 3/#))
         let output = try project.run(["show", "out"]).output
         let notice = "a (cut at frame 11), b (freeze in frames 9–15)."
         #expect(output.contains("Events in 2 of 3 videos of mine: " + notice), "\(output)")

@@ -100,7 +100,7 @@ struct FolderDesignTests {
         let result = try project.run(
             ["score", "w/o attention=no_attention", "no_cfg", "full", "--metrics", "flicker", "--out", "out"])
         #expect(result.errors.contains("an ablation of attention and cfg"))
-        #expect(result.output.contains("attention helps"))
+        #expect(result.output.contains("attention makes videos steadier"))
         let contrasts = try project.text("out/tables/contrasts.md")
         #expect(contrasts.contains(#/attention +\| full +\| +-20\.0/#))
         #expect(contrasts.contains(#/cfg +\| full +\| +-6\.67/#))

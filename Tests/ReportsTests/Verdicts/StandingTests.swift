@@ -89,6 +89,32 @@ struct StandingTests {
         #expect(table.rows.map { $0.map(\.text) } == [["CLIPSIM ↑", "run 4000", "run 3000", "run 2000"]])
     }
 
+    @Test func aBetterMeanWithoutARankIsNamedInTheTitle() throws {
+        let variants = Self.checkpoints(of: "run", [1000, 2000, 3000, 4000])
+        let content = PlantedScores.content(variants, metrics: ["clipsim"]) { variant, _, sample in
+            switch variant.id {
+            case "run 1000": -9
+            case "run 2000": sample < 3 ? 9 : nil
+            default: variant.id == "run 4000" ? 0.1 : 0
+            }
+        }
+        let title = try #require(PlantedScores.page(content).findings.first { $0.kind == .effect }).plain
+            .prefix { $0 != "." }
+        #expect(title.contains("4000") && title.contains("2000"), "\(title)")
+    }
+
+    @Test(arguments: [(0.1, "low 3000"), (3, "low 1000")])
+    func onlyALeadThatMattersOutweighsTheOtherMetrics(lead: Double, representative: String) throws {
+        let steps = [1000, 2000, 3000]
+        let variants = Self.checkpoints(of: "low", steps) + Self.checkpoints(of: "high", steps)
+        let content = PlantedScores.content(variants, metrics: ["clipsim", Self.flicker]) {
+            variant, metric, _ in
+            metric == "clipsim" ? (variant.id == "low 1000" ? lead : 0) : (variant.id == "low 3000" ? 5 : 0)
+        }
+        let first = try PlantedScores.page(content).findings[0]
+        #expect(Set(first.claims.flatMap(\.variants)) == [representative])
+    }
+
     @Test func theGateNamesACategoryThatLoses() throws {
         var content = PlantedScores.content(metrics: [Self.flicker], samples: 72, categories: 6)
         let category = content.testSet.categories[2].name
