@@ -35,7 +35,8 @@ struct GuessTests {
         ("list.xml", "<img id=\"NAME\">It runs far away</img>"), ("set.toml", "NAME = \"It runs far away\""),
         ("text", "NAME It runs far away"), ("notes.lst", "1. NAME.png - It runs far away"),
         ("load.py", "texts['NAME'] = 'It runs far away'"), ("prompts.md", "It runs far away"),
-        ("about/NAME.rst", "It runs far away"),
+        ("about/NAME.rst", "It runs far away"), ("NAME.prompt", "zoom in"),
+        ("set.ini", "NAME = It runs far away, photo by a drone"),
         ("NAME_en.srt", "1\n00:00:01,000 --> 00:00:02,000\nIt runs far away"),
     ])
     func aTextOfAnyFormatStopsASweepWithoutPrompts(file: String, entry: String) throws {
@@ -67,6 +68,14 @@ struct GuessTests {
         #expect(try read().samples.count == 3)
     }
 
+    @Test(arguments: ["0 0.5 0.5 0.2 0.3", "clip-7\n100 0.5 0.9 0.5 0.5 0 0 1"])
+    func numbersBesideAnImageAreNoPrompt(text: String) throws {
+        try writeImages()
+        try data.write(text, to: "set/fox.txt")
+        try data.write("3 owls count 1, 2, 3", to: "set/owl.txt")
+        #expect(try read().samples.filter(\.hasPrompt).map(\.id) == ["owl"])
+    }
+
     // MARK: - What defines the samples
 
     @Test func aListOfNamesDefinesTheSamples() throws {
@@ -88,6 +97,7 @@ struct GuessTests {
         #expect(found.samples.map(\.id) == ["clip", "cut", "elk", "fox", "owl"])
         let skipped = ScoreFact.Kind.otherArrays(count: 2, examples: ["fox_tracks.npy", "owl_tracks.npy"])
         #expect(found.counts.typedNotes.facts.map(\.kind).contains(skipped))
+        #expect(found.counts.leftOut.map(\.reason) == [.other])
     }
 
     // MARK: - Advice

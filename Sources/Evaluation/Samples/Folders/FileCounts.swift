@@ -141,7 +141,10 @@ package struct FileCounts: Sendable, Hashable, Codable {
     /// - Parameters:
     ///   - used: files below the root that samples are made of or described by.
     ///   - counted: files that are counted with another argument.
-    mutating func see(_ tree: FileTree, using used: Set<String>, except counted: Set<String> = []) {
+    ///   - noMedia: files that are no videos despite their endings.
+    mutating func see(
+        _ tree: FileTree, using used: Set<String>, except counted: Set<String> = [], noMedia: Set<String> = []
+    ) {
         let files = tree.files.filter { !counted.contains($0) }
         seen += files.count + tree.unusable.count
         if !tree.results.isEmpty { note(.routine("results folders are skipped, such as \(tree.results[0])")) }
@@ -149,7 +152,7 @@ package struct FileCounts: Sendable, Hashable, Codable {
         let derived = FrameNames.derived(from: files.map(\.withoutEnding))
         for path in files where !used.contains(path) {
             let isDerived = FolderKind.derived.holds(path) || derived.contains(path.withoutEnding)
-            switch FileKind(path: path) {
+            switch noMedia.contains(path) ? .other : FileKind(path: path) {
             case .video:
                 if FolderKind.preview.holds(path) {
                     leaveOut(path, .preview)

@@ -213,7 +213,7 @@ package struct TestSetFiles: Sendable {
         // A row replaces the category of a folder, but not that of the user's pattern.
         try scan.pattern?.name(&samples) { _ in false }
         if remarks.hasColumns { scan.use(samples.flatMap(\.files), in: scan.tree.folders) }
-        counts.see(scan.tree, using: scan.used)
+        counts.see(scan.tree, using: scan.used, noMedia: Set(scan.otherArrays))
         unusedTexts = scan.unusedTexts
 
         let tree = scan.tree

@@ -74,18 +74,27 @@ enum Caption {
 
     static func isText(_ path: String) -> Bool { endings.contains(path.fileEnding) }
 
-    /// Returns the prompt, or nil for a record without one. Throws: `TestSetError` for a text that cannot be read.
+    /// Returns the prompt, or nil for data, or a record without one. Throws: `TestSetError` for a text that cannot be read.
     static func prompt(in file: String, _ options: InputOptions) throws -> String? {
         guard ManifestText.extensions.contains(file.fileEnding) else {
             // In UTF-16 and with blank lines, a file is longer than its prompt. The prompt itself is checked later.
             try ManifestText.requireSize(of: file, atMost: 20 * Limits.promptBytes)
-            return try ManifestText.read(file).trimmed
+            let text = try ManifestText.read(file).trimmed
+            return isData(text) ? nil : text
         }
         let stated = [options.promptColumn.map(ManifestColumns.normalized)].compactMap(\.self)
         guard case .text(let prompt)? = record(in: file)?.field(stated + ManifestColumns.prompt)?.value else {
             return nil
         }
         return prompt
+    }
+
+    /// Whether a text is nearly all numbers, as the boxes or camera poses are that datasets keep beside their images.
+    private static func isData(_ text: String) -> Bool {
+        let words = text.split { $0.isWhitespace || $0 == "," }
+        let fewestNumbers = 4
+        let numbers = words.count { Double($0) != nil }
+        return numbers >= fewestNumbers && 5 * numbers >= 4 * words.count
     }
 
     static func record(in file: String) -> ManifestRecord? {

@@ -54,10 +54,11 @@ struct StrayPrompts {
 
     private func holdsPrompts(_ file: String) -> Bool {
         let name = String(file.trimmingPrefix(root + "/"))
-        let claimsPrompts = PromptCandidate.isNamedLikePrompts(name)
+        let claimsPrompts = PromptCandidate.isNamedLikePrompts(name) || name.fileEnding == "prompt"
         guard claimsPrompts || !Self.isAboutCredits(name), let text = Self.text(of: file),
             !text.contains(#/i2vbench [0-9]+\.[0-9]/#)
         else { return false }
+        if claimsPrompts, !hasAnyPrompt { return text.contains(where: \.isLetter) }
         let lines = ManifestText.lines(text).filter { !$0.allSatisfy(\.isWhitespace) }
         let fields = lines.map(Self.fields)
         let header = fields.first ?? []
@@ -66,10 +67,10 @@ struct StrayPrompts {
         }
         let sentenceLines = Set(
             lines.indices.filter {
-                !Self.isCredit(lines[$0]) && fields[$0].contains(where: ColumnTable.isSentence)
+                !Self.isCredit(lines[$0]) && fields[$0].contains(where: Self.mayBePrompt)
             })
         guard !sentenceLines.isEmpty else { return false }
-        if isNamedAfterSample(file) || claimsPrompts && !hasAnyPrompt { return true }
+        if isNamedAfterSample(file) { return true }
 
         // A number, or the first word of a line, may equal a name by chance.
         var (named, possiblyNamed) = (Set<Int>(), Set<Int>())
@@ -101,10 +102,14 @@ struct StrayPrompts {
         name.lowercased().split { !$0.isLetter }.contains(where: creditWords.contains)
     }
 
-    /// Whether a line credits a picture, and has no field for a prompt.
+    private static func mayBePrompt(_ field: String) -> Bool {
+        ColumnTable.isSentence(field) && !field.lowercased().contains("photo by")
+    }
+
+    /// Whether a line gives a licence, and has no field for a prompt.
     private static func isCredit(_ line: String) -> Bool {
         let text = line.lowercased()
-        return ["photo by", "©", "cc by", "cc-by", "cc0", "licens", "copyright"].contains(
+        return ["©", "cc by", "cc-by", "cc0", "licens", "copyright"].contains(
             where: text.contains)
             && !["prompt", "caption"].contains(where: text.contains)
     }
