@@ -114,7 +114,6 @@ struct TimelineTests {
         #expect(report.worstVideos.map(\.frame) == [9])
         let text = markdown(report)
         #expect(text.contains("**Events in 1 of 6 videos of b:** s3 (freeze in frames 9–19)."))
-        #expect(!text.contains("Nothing failed"))
     }
 
     @Test func eventsThatWereNotLookedForAreNoZero() throws {

@@ -187,7 +187,8 @@ struct PerfectModelTests {
         let right = try model.results("\(sweep) 2")
         #expect(try flickering(right) == flickering(right, of: "perfect"))
         #expect(try flickering(slower) > flickering(right))
-        #expect(try right.summary("psnr", of: "real clips").mean == 100)
+        // They would be compared with themselves.
+        #expect(Set(right.aggregates.filter { $0.metric.hasPrefix("psnr") }.map(\.variant)) == ["perfect"])
         #expect(!right.hasNote("not comparable"))
 
         // The input image stays the same, so only the video's content can tell that the clip has changed.
