@@ -112,6 +112,19 @@ struct GuessTests {
             try read(prompts: "set/meta/tasks.jsonl", match: .name).samples.count(where: \.hasPrompt) == 4)
     }
 
+    @Test func eachOfTwoListsIsAdvisedOnItsOwn() throws {
+        let names = ["fox_0", "fox_1", "owl_0", "owl_1"]
+        for name in names { try data.write(name, to: "set/video/\(name).mp4") }
+        for (kind, listed) in ["single": names, "multi": Array(names.prefix(3))] {
+            try writeArray("1, 81, 5, 2", to: "set/track/\(kind)/fox_0_tracks.npy")
+            let lines = listed.map { "\($0).mp4,One \(kind) thing moves in \($0)" }
+            try data.write(lines.joined(separator: "\n"), to: "set/\(kind)_track.txt")
+        }
+        let followed = try PrintedAdvice.followed(at: set).map { $0.filter(\.hasPrompt) }
+        #expect(followed.map(\.count).sorted() == [0, 3, 4])
+        #expect(followed.joined().allSatisfy { $0.prompt?.hasSuffix($0.id.fileName) == true })
+    }
+
     @Test(arguments: ["start_time,end_time", "start,end"])
     func anUnreadableMomentIsQuoted(header: String) throws {
         try data.writeVideo("set/film.mkv", frames: 60)

@@ -63,7 +63,7 @@ struct RouteTests {
 
     /// The routes select the same frames with different options.
     private func isAboutOptions(_ fact: ScoreFact.Kind) -> Bool {
-        if case .condition(let text) = fact { text.hasPrefix("frames were selected with") } else { false }
+        if case .frameOptions = fact { true } else { false }
     }
 
     /// Without those that are true of one route alone.

@@ -176,7 +176,11 @@ extension PromptSearch {
                 let given = reading.samples.filter(\.hasPrompt)
                 let sentences = given.compactMap(\.prompt).count(where: ColumnTable.isSentence)
                 let areMostSentences = 2 * sentences > given.count
-                return (claimsPrompts || areMostSentences)
+                // A list of names and prompts may have been read as one prompt.
+                let hasNames = samples.compactMap(\.file?.fileName).contains {
+                    given.first?.prompt?.contains($0) == true
+                }
+                return (claimsPrompts || areMostSentences) && !hasNames
                     && !Set(given.map(\.fileAndPrompt)).isSubset(of: known)
             }
             let (trials, leavesRowsOver) = trials(of: possibleAnswers(for: candidate))
@@ -290,7 +294,8 @@ extension PromptSearch {
         }
         let whole = answer(candidate.argument)
         guard candidate.files.count > 1 else { return [whole] }
-        guard candidate.kind == .other else { return [whole] + candidate.files.prefix(3).map { answer($0) } }
+        let ofFiles = candidate.files.prefix(3).map { answer($0) }
+        guard candidate.kind == .other else { return [whole] + ofFiles }
 
         let ofFields = candidate.fieldsWithSentences.prefix(3).map {
             answer(candidate.argument, [.column(.prompt, $0)])
@@ -299,6 +304,7 @@ extension PromptSearch {
             candidate.files[0].fileEnding == "txt" && candidate.argument.count { $0 == "*" } == 1
         let byCategory = candidate.argument.replacing("*", with: "{\(FieldPattern.category)}")
         return [whole] + ofFields + (isListForEachFolder ? [answer(byCategory)] : [])
+            + (ofFiles.count == candidate.files.count ? ofFiles : [])
     }
 
     private func pattern(excluding candidate: PromptCandidate) -> String {
