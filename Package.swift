@@ -155,7 +155,12 @@ let package = Package(
 
         module("Tensor", ["CKernels"]),
         module("KernelCases", ["Tensor"]),
-        module("Accelerator", ["Tensor", "CONNXRuntime"]),
+        module(
+            "Accelerator", ["Tensor", "CONNXRuntime"],
+            resources: [
+                "common.cuh", "group_norm.cu", "layer_norm.cu", "pointwise.cu", "temporal_attention.cu",
+            ]
+            .map { .embedInCode("Kernels/CUDA/" + $0) }),
         module("Hashing", ["COpenSSL"]),
         module(
             "Workers", path: "Sources/Models/Generators/External",
@@ -266,7 +271,7 @@ let package = Package(
                 "compare_loop.py", "compare_main_metrics.py", "python_scoring.py",
                 "compare_torch.py", "defect_effects.py", "detect_events.py", "host_work", "requirements.txt",
                 "requirements-engines.txt",
-                "requirements-libraries.txt", "sleeping_model.py", "torch_reference",
+                "requirements-libraries.txt", "sleeping_model.py", "torch_reference", "equal_motion.py",
                 "README.md", "Calibration/README.md",
             ],
             swiftSettings: settings),
@@ -284,7 +289,7 @@ let package = Package(
         tests(
             "AcceleratorTests",
             ["Accelerator", "KernelCases", "Networks", "Checkpoints", "Tensor", "SharedCases"],
-            exclude: ["StandIn"]),
+            exclude: ["Emulator/threads.h", "StandIn"]),
         tests("MediaTests", ["Media", "CLibAV", "Tensor", "Hashing"], resources: [.copy("Fixtures")]),
         tests("CheckpointsTests", ["Checkpoints", "Hashing", "Tensor"], resources: [.copy("Fixtures")]),
         tests("DownloadsTests", ["Downloads", "Checkpoints", "Hashing", "Tensor"]),

@@ -36,5 +36,7 @@ build "$toolkit/libcublas.so.$major" cuda.c 'cublas*'
 build "$toolkit/libcublasLt.so.$major" cuda.c 'cublasLt*'
 build "$toolkit/libcurand.so.10" cuda.c 'curand*'
 build "$toolkit/libcufft.so.11" cuda.c 'cufft*'
+build "$toolkit/libnvrtc.so.$major" cuda.c 'nvrtc*'
+build "$toolkit/libnvrtc-builtins.so.0.0" cuda.c 'nvrtcVersion'
 build "$toolkit/libcudnn.so.9" cudnn.c 'cudnn*'
 printf '%s\n' "$driver"

@@ -12,6 +12,24 @@ package struct Accelerator: GraphRunner, ByteGraphRunner {
     }
 
     let target: Target
+    /// Runs our own kernels in place of a GPU, for their tests.
+    private var emulator: (any KernelCompiler)?
+
+    init(target: Target) { self.target = target }
+
+    /// ONNX Runtime's CPU provider, with our own kernels wherever a GPU would use them.
+    package init(emulating kernels: any KernelCompiler) {
+        target = .processor
+        emulator = kernels
+    }
+
+    /// nil where graphs run as they were recorded.
+    var kernelCompiler: (any KernelCompiler)? { emulator ?? cudaKernels }
+
+    private var cudaKernels: CUDAKernels? {
+        guard case .cuda(let index) = target, let runtime = try? ONNXRuntime.shared() else { return nil }
+        return CUDAKernels.of(gpu: index, runtime: runtime)
+    }
 
     package var isFused: Bool { target != .processor }
 
@@ -31,6 +49,7 @@ package struct Accelerator: GraphRunner, ByteGraphRunner {
         let gpu = GPUModel(index)
         return [
             gpu.name, Self.driver.map { "driver \($0)" }, runtime, gpu.cudnnText.map { "cuDNN \($0)" },
+            cudaKernels.map { "NVRTC \($0.compiler.version)" } ?? "no NVRTC",
         ].compactMap(\.self).joined(separator: ", ")
     }
 

@@ -3,6 +3,8 @@ import Foundation
 
 /// NVIDIA's driver library. It answers without ONNX Runtime and without the CUDA toolkit.
 package enum CUDADriver {
+    static let file = "libcuda.so.1"
+
     /// The number of GPUs that this process may use, at least 1. `CUDA_VISIBLE_DEVICES` limits and renumbers them.
     ///
     /// - Throws: `AcceleratorError.noDriver` or `.noVisibleDevice`.
@@ -24,6 +26,6 @@ package enum CUDADriver {
 
     /// - Throws: `AcceleratorError.noDriver`.
     static func load() throws {
-        try check(ox_preload("libcuda.so.1")) { _ in .noDriver }
+        try check(ox_preload(file)) { _ in .noDriver }
     }
 }

@@ -7,7 +7,7 @@ struct GPUModel {
     /// Tells it from other cards of the same model.
     let uuid: [UInt8]
     /// Such as 86 for 8.6; nil if the driver does not say.
-    private let capability: Int?
+    let capability: Int?
     /// Such as 92900 for 9.29.0; nil before cuDNN is loaded.
     private let cudnn: Int?
 

@@ -143,6 +143,9 @@ package final class ONNXRuntime: @unchecked Sendable {
     /// Paths, or names for the loader.
     var toolkitFiles: [String] { (providerLibraries + ["libcudnn.so.9"]).map { toolkitFile($0) ?? $0 } }
 
+    /// The same for the compiler of our own kernels, which is optional.
+    var compilerFile: String? { cudaVersion.map { "libnvrtc.so.\($0)" }.map { toolkitFile($0) ?? $0 } }
+
     private var providerLibraries: [String] {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent()
         return SharedLibrary.needs(of: folder.appendingPathComponent("libonnxruntime_providers_cuda.so").path)

@@ -19,12 +19,13 @@ struct RewrittenGraph {
     /// ONNX Runtime wants to hold the smallest constants itself.
     private static let leastSharedElements = 64
 
-    init(_ graph: Graph, gpu: Int, isHalf: Bool) throws {
+    /// - Parameter given: the nodes of the graph, or those of its `FusedGraph`.
+    init(_ given: [Graph.Node], of graph: Graph, gpu: Int, isHalf: Bool) throws {
         var tensors: [String: Tensor] = [:]
         for case (let name, .reals(let tensor)) in graph.constants { tensors[name] = tensor }
 
         var weights: [DeviceWeights.Request] = []
-        for node in Self.withChannelsLastConvolutions(graph) {
+        for node in Self.withChannelsLastConvolutions(given, outputs: graph.outputs) {
             let isConvolution = node.operation == Self.convolution
             guard isConvolution || node.operation == "Gemm", tensors[node.inputs[1]] != nil else {
                 nodes.append(node)
@@ -32,12 +33,9 @@ struct RewrittenGraph {
             }
             let weight = DeviceWeights.Request(node.inputs[1], isChannelsLast: isConvolution)
             if !weights.contains(weight) { weights.append(weight) }
-            var inputs = node.inputs
-            inputs[1] = Self.name(of: weight)
-            nodes.append(
-                Graph.Node(
-                    operation: node.operation, domain: node.domain, inputs: inputs, output: node.output,
-                    attributes: node.attributes))
+            var sharing = node
+            sharing.inputs[1] = Self.name(of: weight)
+            nodes.append(sharing)
         }
 
         let large = tensors.filter { $0.value.count >= Self.leastSharedElements }
@@ -54,15 +52,20 @@ struct RewrittenGraph {
     }
 
     /// Replaces each recorded convolution together with the transpositions before and after it.
-    private static func withChannelsLastConvolutions(_ graph: Graph) -> [Graph.Node] {
-        let nodes = graph.nodes.map { node in
-            guard let (input, recorded) = graph.convolutions[node.output] else { return node }
+    private static func withChannelsLastConvolutions(_ given: [Graph.Node], outputs: [Graph.End]) -> [Graph
+        .Node]
+    {
+        let makers = Dictionary(uniqueKeysWithValues: given.map { ($0.output, $0) })
+        let nodes = given.map { node in
+            guard let recorded = makers[node.inputs[0]], recorded.operation == "Conv",
+                let planes = makers[recorded.inputs[0]]
+            else { return node }
             return Graph.Node(
                 operation: convolution, domain: "com.microsoft",
-                inputs: [input] + recorded.inputs.dropFirst(),
+                inputs: planes.inputs + recorded.inputs.dropFirst(),
                 output: node.output, attributes: recorded.attributes)
         }
-        var needed = Set(graph.outputs.map(\.name))
+        var needed = Set(outputs.map(\.name))
         return nodes.reversed().filter { node in
             guard node.outputs.contains(where: needed.contains) else { return false }
             needed.formUnion(node.inputs)

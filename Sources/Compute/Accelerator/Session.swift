@@ -11,6 +11,8 @@ final class Session: PreparedGraph, @unchecked Sendable {
     private let held: [Tensor]
     /// nil for a graph that runs as it was recorded.
     private let rewritten: RewrittenGraph?
+    /// nil for a graph without our own kernels.
+    private let kernels: KernelOperator?
     /// The pool that gives its memory back after every run; nil to keep it.
     private let shrunkPool: String?
     /// nil on the CPU.
@@ -48,8 +50,20 @@ final class Session: PreparedGraph, @unchecked Sendable {
             turn = nil
         }
         let isProcessor = accelerator.target == .processor
-        rewritten = try gpuMemory.map { try RewrittenGraph(graph, gpu: $0.gpu, isHalf: isHalf) }
-        let nodes = rewritten?.nodes ?? graph.nodes
+        var nodes = graph.nodes
+        if let compiler = accelerator.kernelCompiler {
+            let fused = FusedGraph(graph, isHalf: isHalf)
+            nodes = fused.nodes
+            do {
+                kernels = try KernelOperator(fused.launches, compiler: compiler)
+            } catch {
+                throw AcceleratorError.refused(device: device, reason: "\(error)")
+            }
+        } else {
+            kernels = nil
+        }
+        rewritten = try gpuMemory.map { try RewrittenGraph(nodes, of: graph, gpu: $0.gpu, isHalf: isHalf) }
+        nodes = rewritten?.nodes ?? nodes
         let read = Set(nodes.flatMap(\.inputs))
         let constants = (graph.constants + (rewritten?.constants ?? [])).filter { read.contains($0.name) }
         let shared = rewritten?.sharedConstants ?? []
@@ -88,7 +102,8 @@ final class Session: PreparedGraph, @unchecked Sendable {
             option_names: memory.texts(options.map(\.name)),
             option_values: memory.texts(options.map(\.value)), option_count: options.count,
             shared_names: memory.texts(shared.map(\.name)),
-            shared: memory.copy(sharedTensors), shared_count: shared.count)
+            shared: memory.copy(sharedTensors), shared_count: shared.count,
+            kernels: kernels?.binding(isHalf: isHalf) ?? ox_kernels())
         var session: OpaquePointer?
         try attempt(ox_session_create(target, &settings, &session))
         self.session = session!

@@ -153,12 +153,17 @@ package enum KernelTable {
             .overTime(1, frames: 17, side: 2, heads: 2, size: 40, window: true),
             .overTime(1, frames: 48, side: 2, heads: 2, size: 80, window: false),
             .overTime(2, frames: 1, side: 3, heads: 1, size: 160, window: true),
+            // The U-Net's heads, which GPUs divide among 1, 2 and 4 threads.
+            .overTime(2, frames: 16, side: 3, heads: 8, size: 40, window: true),
+            .overTime(1, frames: 16, side: 2, heads: 8, size: 80, window: false),
+            .overTime(1, frames: 16, side: 2, heads: 8, size: 160, window: true),
             .regions(9, side: 11, channels: 37, bins: 3), .regions(6, side: 20, channels: 16, bins: 7),
             .scattered(3, keys: [19, 4], heads: 2, size: 12),
             .scattered(2, keys: [1, 0], heads: 1, size: 5),
             .groupNorm(3, pixels: 37, channels: 40, groups: 8, activation: .none),
             .groupNorm(1, pixels: 2500, channels: 12, groups: 3, offset: 30),
-            .layerNorm(13, 45), .layerNorm(70, 320, offset: 50),
+            .groupNorm(2, pixels: 150, channels: 320), .groupNorm(3, pixels: 9, channels: 1920),
+            .layerNorm(19, 320), .layerNorm(5, 1280), .layerNorm(13, 45), .layerNorm(70, 320, offset: 50),
             .addition(3, 10007), .mixture(5, 7001), .transposition([2, 5, 19, 35]),
         ]
             + Activation.allCases.map { .activation($0, 3, 20011) }

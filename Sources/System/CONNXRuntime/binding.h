@@ -33,5 +33,11 @@ char *ox_message(const ox_library *library, OrtStatus *status);
 /// A value over memory that stays the caller's.
 char *ox_value_over(const ox_library *library, const OrtMemoryInfo *memory, const ox_tensor *tensor, OrtValue **value);
 
+typedef struct ox_operator ox_operator;
+
+/// Adds the operator for `settings->kernels` to a session's options. It must outlive the session, and is made also by a failure.
+char *ox_operator_add(const ox_library *library, OrtSessionOptions *options, const ox_settings *settings, ox_operator **operator);
+void ox_operator_destroy(ox_operator *operator);
+
 /// CUDA keeps a thread's last error, and the provider would take it for one of its next kernel.
 void ox_gpu_clear_error(void);

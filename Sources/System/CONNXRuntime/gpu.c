@@ -39,15 +39,14 @@ ox_gpu ox_gpu_describe(int index) {
     return gpu;
 }
 
-/// CUDA keeps the current GPU for each thread.
-static int choose_gpu(int index) {
+_Bool ox_gpu_choose(int index) {
     int (*choose)(int) = (int (*)(int))dlsym(RTLD_DEFAULT, "cudaSetDevice");
     return choose && choose(index) == 0;
 }
 
 static _Bool measure_gpu_memory(int index, size_t *unused, size_t *total) {
     int (*memory)(size_t *, size_t *) = (int (*)(size_t *, size_t *))dlsym(RTLD_DEFAULT, "cudaMemGetInfo");
-    return memory && choose_gpu(index) && memory(unused, total) == 0;
+    return memory && ox_gpu_choose(index) && memory(unused, total) == 0;
 }
 
 size_t ox_gpu_free_memory(int index) {
@@ -68,20 +67,20 @@ void ox_gpu_clear_error(void) {
 void *ox_gpu_allocate(int index, size_t bytes) {
     int (*allocate)(void **, size_t) = (int (*)(void **, size_t))dlsym(RTLD_DEFAULT, "cudaMalloc");
     void *block = NULL;
-    if (allocate && choose_gpu(index) && allocate(&block, bytes) == 0) return block;
+    if (allocate && ox_gpu_choose(index) && allocate(&block, bytes) == 0) return block;
     ox_gpu_clear_error();
     return NULL;
 }
 
 void ox_gpu_release(int index, void *block) {
     int (*release)(void *) = (int (*)(void *))dlsym(RTLD_DEFAULT, "cudaFree");
-    if (release && choose_gpu(index)) release(block);
+    if (release && ox_gpu_choose(index)) release(block);
 }
 
 static _Bool copied(int index, const void *source, void *target, size_t bytes, int direction) {
     typedef int copier(void *, const void *, size_t, int);
     copier *copy = (copier *)dlsym(RTLD_DEFAULT, "cudaMemcpy");
-    return copy && choose_gpu(index) && copy(target, source, bytes, direction) == 0;
+    return copy && ox_gpu_choose(index) && copy(target, source, bytes, direction) == 0;
 }
 
 _Bool ox_gpu_read(int index, const void *source, void *target, size_t bytes) {

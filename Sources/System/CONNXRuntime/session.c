@@ -10,6 +10,8 @@ struct ox_session {
     /// The values of `ox_settings.shared`.
     OrtValue **shared;
     size_t shared_count;
+    /// NULL without kernels.
+    ox_operator *operator;
 };
 
 static char *describe_gpu_memory(const ox_library *library, int gpu, OrtAllocatorType kind, OrtMemoryInfo **memory) {
@@ -89,6 +91,20 @@ static char *share_constants(ox_session *session, OrtSessionOptions *options, co
     return NULL;
 }
 
+/// A session that is made from a model at once ignores custom operators. So it starts from an empty model, and then gets ours.
+static char *create_with_operator(ox_session *session, OrtModel *model, OrtSessionOptions *options, const ox_settings *settings) {
+    // In ONNX's encoding: version 9 of the format, version 20 of its operations, and a graph with only a name.
+    static const unsigned char empty_model[] = {0x08, 9, 0x42, 4, 0x0A, 0, 0x10, 20, 0x3A, 3, 0x12, 1, 'g'};
+    const ox_library *library = session->library;
+    const OrtModelEditorApi *editor = library->editor;
+    char *failure = ox_operator_add(library, options, settings, &session->operator);
+    if (failure) return failure;
+    TRY(editor->CreateModelEditorSessionFromArray(library->environment, empty_model, sizeof empty_model, options, &session->session));
+    TRY(editor->ApplyModelToModelEditorSession(session->session, model));
+    TRY(editor->FinalizeModelEditorSession(session->session, options, NULL));
+    return NULL;
+}
+
 char *ox_session_create(ox_graph *graph, const ox_settings *settings, ox_session **result) {
     const ox_library *library = graph->library;
     const OrtModelEditorApi *editor = library->editor;
@@ -109,7 +125,9 @@ char *ox_session_create(ox_graph *graph, const ox_settings *settings, ox_session
         failure = describe_gpu_memory(library, settings->gpu, OrtDeviceAllocator, &session->gpu_memory);
     }
     if (!failure) failure = share_constants(session, options, settings);
-    if (!failure) {
+    if (!failure && settings->kernels.start) {
+        failure = create_with_operator(session, model, options, settings);
+    } else if (!failure) {
         failure = ox_message(library, editor->CreateSessionFromModel(library->environment, model, options, &session->session));
     }
     if (options) library->api->ReleaseSessionOptions(options);
@@ -157,6 +175,7 @@ void ox_session_destroy(ox_session *session) {
         if (session->shared[index]) session->library->api->ReleaseValue(session->shared[index]);
     }
     free(session->shared);
+    ox_operator_destroy(session->operator);
     if (session->gpu_memory) session->library->api->ReleaseMemoryInfo(session->gpu_memory);
     free(session);
 }

@@ -42,6 +42,10 @@ package final class GroupNorm: Sendable {
             "residual \(residual!.shape) onto \(x.shape) after \(activation)")
         if let graph = x.graph {
             let y = recorded(x, activation, in: graph)
+            graph.compounds[graph.name(of: y)] = .groupNorm(
+                Graph.Compound.GroupNorm(
+                    input: graph.name(of: x), weight: graph.name(of: weight), bias: graph.name(of: bias),
+                    groups: groups, epsilon: epsilon, activation: activation))
             return residual.map { graph.activated(graph.combined("Add", y, $0), .relu) } ?? y
         }
         let result = Tensor(x.shape)

@@ -180,9 +180,14 @@ extension Graph {
                 joined([sequences(x), around.reshaped([videos * pixels, 8, width])], axis: 1))
         }
         let segment = KeyValueSegment(keys: withNeighbours(keys), values: withNeighbours(values))
-        return attention(
+        let result = attention(
             TokenColumns(sequences(queries)), [segment], heads: heads, scale: nil, causal: false, bias: nil
         ).reshaped([videos, pixels, frames, width]).transposed([0, 2, 1, 3]).reshaped(shape)
+        compounds[name(of: result)] = .temporalAttention(
+            Compound.TemporalAttention(
+                queries: name(of: queries), keys: name(of: keys), values: name(of: values), heads: heads,
+                hasNeighbours: !neighbours.isEmpty))
+        return result
     }
 }
 
@@ -211,10 +216,7 @@ extension Graph {
         ]
         attributes["group"] = groups.map { .integer($0) }
         let y = add(operation, [planes] + others, shape: [x.shape[0], channels] + outputs, attributes)
-        let node = nodes[nodes.count - 1]
-        let result = y.transposed([0] + Array(2...places + 1) + [1])
-        if operation == "Conv" { convolutions[name(of: result)] = (name(of: x), node) }
-        return result
+        return y.transposed([0] + Array(2...places + 1) + [1])
     }
 
     /// A convolution of `[N, places…, C]` with a weight `[O, C, taps…]`.

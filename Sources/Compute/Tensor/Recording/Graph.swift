@@ -16,9 +16,9 @@ package final class Graph: @unchecked Sendable {
         package let operation: String
         /// Empty for ONNX's own operations.
         package let domain: String
-        package let inputs: [String]
+        package var inputs: [String]
         /// Also the node's name.
-        package let output: String
+        package var output: String
         package let attributes: [(name: String, value: Attribute)]
 
         /// `output`, followed by the name of the indices for `TopK`.
@@ -31,6 +31,29 @@ package final class Graph: @unchecked Sendable {
             (self.operation, self.domain, self.inputs) = (operation, domain, inputs)
             (self.output, self.attributes) = (output, attributes)
         }
+
+        package subscript(attribute: String) -> Attribute? {
+            attributes.first { $0.name == attribute }?.value
+        }
+    }
+
+    /// An operation that was recorded as several nodes, which a device may compute with one kernel instead.
+    package enum Compound: Sendable {
+        package struct GroupNorm: Sendable {
+            package let input, weight, bias: String
+            package let groups: Int
+            package let epsilon: Float
+            package let activation: Activation
+        }
+
+        package struct TemporalAttention: Sendable {
+            package let queries, keys, values: String
+            package let heads: Int
+            package let hasNeighbours: Bool
+        }
+
+        case groupNorm(GroupNorm)
+        case temporalAttention(TemporalAttention)
     }
 
     /// Numbers that are part of the graph.
@@ -55,8 +78,10 @@ package final class Graph: @unchecked Sendable {
     package private(set) var inputs: [End] = []
     /// Each is the result of the node of the same name.
     package private(set) var outputs: [End] = []
-    /// By the name of their channels-last result: the channels-last input, and the node that computes with planes.
-    package internal(set) var convolutions: [String: (input: String, node: Node)] = [:]
+    /// By the name of their result.
+    package internal(set) var compounds: [String: Compound] = [:]
+    /// Of all values but lists of integers, by their names.
+    package private(set) var shapes: [String: [Int]] = [:]
     /// Elements of the largest input or result.
     package private(set) var largestTensor = 0
     /// GPU kernels count elements in 32 bits, and some compute only a part of a larger tensor without any error.
@@ -98,6 +123,7 @@ package final class Graph: @unchecked Sendable {
             End(name: "input\(index)", shape: shapes[index], holdsBytes: byteInputs.contains(index))
         }
         let tensors = inputs.map { input in
+            self.shapes[input.name] = input.shape
             if input.holdsBytes { return floats(input.name, shape: input.shape) }
             return Tensor(recorded: input.shape, as: input.name, in: self)
         }
@@ -108,6 +134,7 @@ package final class Graph: @unchecked Sendable {
                 staysOnDevice: keptValues.contains(name(of: result)))
             nodes.append(Node(operation: "Identity", inputs: [name(of: result)], output: end.name))
             outputs.append(end)
+            self.shapes[end.name] = end.shape
         }
         for shape in shapes { largestTensor = max(largestTensor, shape.reduce(1, *)) }
         guard largestTensor <= Self.mostElements else { throw TooManyElements(count: largestTensor) }
@@ -123,6 +150,7 @@ package final class Graph: @unchecked Sendable {
             Node(
                 operation: operation, domain: domain, inputs: names, output: output,
                 attributes: attributes.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }))
+        shapes[output] = shape
         largestTensor = max(largestTensor, shape.reduce(1, *))
         return Tensor(recorded: shape, as: output, in: self)
     }
@@ -140,6 +168,7 @@ package final class Graph: @unchecked Sendable {
         // The graph keeps the tensor, so no other can come to lie at its place.
         constants.append((name, isSingle ? .singles(tensor) : .reals(tensor)))
         reals[place] = name
+        shapes[name] = tensor.shape
         return name
     }
 

@@ -62,6 +62,8 @@ int ox_gpu_count(void);
 int ox_gpu_driver_version(void);
 /// Describes a GPU without occupying it; fields that cannot be found are empty.
 ox_gpu ox_gpu_describe(int index);
+/// Makes a GPU the calling thread's, for CUDA's runtime and for the driver. Returns whether that worked.
+_Bool ox_gpu_choose(int index);
 /// Bytes; 0 if unknown. This gives the process a context on the GPU, which an exclusive GPU grants to one process only.
 size_t ox_gpu_free_memory(int index);
 /// The same for all memory of the GPU.
@@ -94,6 +96,17 @@ char *ox_graph_ends(
     const char *const *outputs, const ox_tensor *output_types, size_t output_count);
 void ox_graph_destroy(ox_graph *graph);
 
+#define OX_KERNEL_DOMAIN "i2vbench"
+
+/// What runs the nodes of the operation `Kernel` in that domain. They have the attributes `index` and `shape`.
+typedef struct {
+    /// Of all their inputs and outputs.
+    ox_type type;
+    void *state;
+    /// `operands` are the addresses of a node's inputs, then that of its output. NULL if the graph has no such nodes.
+    char *(*start)(void *state, int64_t index, void *operands, void *stream);
+} ox_kernels;
+
 typedef struct {
     int threads;
     /// 0 none, 1 basic, 2 extended, 99 all.
@@ -111,6 +124,7 @@ typedef struct {
     const char *const *shared_names;
     const ox_tensor *shared;
     size_t shared_count;
+    ox_kernels kernels;
 } ox_settings;
 
 /// Makes a session of the graph, which is used up, also by a failure.
