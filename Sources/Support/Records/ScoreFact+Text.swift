@@ -15,13 +15,9 @@ extension ScoreFact.Kind {
             return
                 "\(samples) of \(CountText.text(total, "sample")) \(samples == 1 ? "has" : "have") no prompt"
         case .filesWithoutRow(let count, let examples):
-            let files = CountText.text(count, "file has no row and is", "files have no row and are")
-            return
-                "\(files) skipped: \(examples.joined(separator: ", "))\(count > examples.count ? ", …" : "")"
+            return Self.skipped(count, "file has no row and is", "files have no row and are", examples)
         case .otherArrays(let count, let examples):
-            let files = CountText.text(count, "array is no video and is", "arrays are no videos and are")
-            return
-                "\(files) skipped: \(examples.joined(separator: ", "))\(count > examples.count ? ", …" : "")"
+            return Self.skipped(count, "array is no video and is", "arrays are no videos and are", examples)
         case .missedInputs: return "no video\(owners) starts from its input image"
         case .condition(let text): return owners.isEmpty ? text : "\(text) (videos\(owners))"
         case .toyNetworks:
@@ -67,5 +63,12 @@ extension ScoreFact.Kind {
         case .otherReferenceLength: return "the references have another length than the videos\(owners)"
         case .otherReferenceRate: return "the references have another frame rate than the videos\(owners)"
         }
+    }
+
+    private static func skipped(_ count: Int, _ one: String, _ several: String, _ examples: [String])
+        -> String
+    {
+        let listed = examples + (count > examples.count ? ["…"] : [])
+        return "\(CountText.text(count, one, several)) skipped: \(listed.joined(separator: ", "))"
     }
 }
