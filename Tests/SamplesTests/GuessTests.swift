@@ -112,6 +112,16 @@ struct GuessTests {
             try read(prompts: "set/meta/tasks.jsonl", match: .name).samples.count(where: \.hasPrompt) == 4)
     }
 
+    @Test func aPromptInANestedRecordIsAdvisedByItsKey() throws {
+        try writeImages()
+        for name in Self.animals {
+            let texts = #"{"brief": "The \#(name) runs", "whole": "The \#(name) runs far away"}"#
+            try data.write(#"{"meta": {"story": \#(texts)}}"#, to: "set/\(name).json")
+        }
+        let prompts = try PrintedAdvice.followed(at: set).map { $0.filter(\.hasPrompt).compactMap(\.prompt) }
+        #expect(prompts.contains(Self.animals.sorted().map { "The \($0) runs far away" }))
+    }
+
     @Test func eachOfTwoListsIsAdvisedOnItsOwn() throws {
         let names = ["fox_0", "fox_1", "owl_0", "owl_1"]
         for name in names { try data.write(name, to: "set/video/\(name).mp4") }

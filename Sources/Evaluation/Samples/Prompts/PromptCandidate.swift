@@ -248,7 +248,7 @@ extension PromptCandidate {
 
     /// The fields that hold sentences, if each of the candidate's files is the record of one sample.
     var fieldsWithSentences: [String] {
-        guard files.count > 1, let record = Caption.record(in: files[0]) else { return [] }
+        guard files.count > 1, let record = Caption.record(in: files[0])?.flattened else { return [] }
         return record.fields.filter(\.value.isSentence).map(\.name).filter { !Self.isNamedLikeOtherText($0) }
     }
 

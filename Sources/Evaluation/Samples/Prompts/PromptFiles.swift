@@ -83,9 +83,10 @@ enum Caption {
             return isData(text) ? nil : text
         }
         let stated = [options.promptColumn.map(ManifestColumns.normalized)].compactMap(\.self)
-        guard case .text(let prompt)? = record(in: file)?.field(stated + ManifestColumns.prompt)?.value else {
-            return nil
-        }
+        guard let record = record(in: file),
+            case .text(let prompt)? =
+                (record.flattened.field(stated) ?? record.field(ManifestColumns.prompt))?.value
+        else { return nil }
         return prompt
     }
 

@@ -187,6 +187,13 @@ package struct ManifestRecord: Sendable, Hashable {
         return needsFile || isKeyedByFiles ? nil : rows
     }
 
+    /// This record with the fields of its nested records behind its own.
+    var flattened: ManifestRecord {
+        var all = self
+        for case .record(let nested) in fields.map(\.value) { all.fields += nested.flattened.fields }
+        return all
+    }
+
     /// Returns the field of the first of `names` that is present and not null.
     package func field(_ names: [String]) -> Field? {
         names.lazy.compactMap { name in
