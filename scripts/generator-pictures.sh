@@ -11,10 +11,8 @@ mkdir -p "$pictures"
 
 "$tool" demo render --split test --count 1 --category boats --category houses --format png --quiet --out "$work/clips"
 boat=$(find "$work/clips" -path '*boats*' -name '*00001.png' | sort | head -1)
-house=$(find "$work/clips" -path '*houses*' -name '*00001.png' | sort | head -1)
 
-# The model has learnt captions of its world, not any text. Those of houses say how the camera moves, and would contradict
-# the layouts.
+# The model has learnt captions of its world, not any text.
 caption() { sed -n "s/.*\"category\":\"$1\".*\"prompt\":\"\([^\"]*\)\".*/\1/p" "$work/clips/manifest.jsonl" | head -1; }
 boat_text=$(caption boats)
 
@@ -27,11 +25,3 @@ make_video() { # NAME IMAGE PROMPT OPTIONS…
 
 make_video long "$boat" "$boat_text" --chunks 3
 make_video long-no-frameinit "$boat" "$boat_text" --chunks 3 --no-frameinit
-make_video pan-right "$house" "" --camera pan_right --width 40
-make_video pan-left "$house" "" --camera pan_left --width 40
-make_video zoom-in "$house" "" --camera zoom_in
-make_video zoom-out "$house" "" --camera zoom_out
-make_video perspective "$house" "" --camera perspective \
-    --points "0,0>16,8 64,0>64,0 64,64>64,64 0,64>16,56"
-"$tool" generate --weights demo --first-frame generate --prompt "a red ball rolls to the right on green grass" --seed 1 --quiet \
-    --contact-sheet "$pictures/from-text.png" --output "$work/text.mkv" >/dev/null
