@@ -59,7 +59,7 @@ let layers: KeyValuePairs<String, Set<String>> = [
     "Interface": ["i2vbench", "i2vbench-benchmark", "I2VBenchKit"],
     "Evaluation": [
         "Analysis", "Planning", "StoredWork", "Running", "Reports", "Results", "Harness", "Workflows",
-        "Samples", "Store", "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
+        "Samples", "SampleMatching", "Store", "Studies", "Server", "Benchmarks", "DemoClips", "Metrics",
     ],
     "Models": ["Networks", "Generators", "Workers", "Tokenizers", "Checkpoints", "Downloads"],
     "Support": ["Records", "Media", "Files", "Hashing", "SourceCommit"],
@@ -163,9 +163,7 @@ let package = Package(
             .map { .embedInCode("Kernels/CUDA/" + $0) }),
         module("Hashing", ["COpenSSL"]),
         module(
-            "Workers", path: "Sources/Models/Generators/External",
-            ["Records", "Files", "Hashing", "Tensor", "CProcess"],
-            resources: [.copy("adapters")]),
+            "Workers", ["Records", "Files", "Hashing", "Tensor", "CProcess"], resources: [.copy("adapters")]),
         module("Files", ["CArchive", "CLocale"]),
         module("Records", ["Hashing"]),
         module(
@@ -190,7 +188,7 @@ let package = Package(
                 "Records", "Networks", "Tensor", "Media", "Checkpoints", "Hashing", "Files", "CFFTW3f",
                 "Workers", .product(name: "Yams", package: "Yams"),
             ],
-            exclude: ["External"], resources: [.copy("Resources")]),
+            resources: [.copy("Resources")]),
         module(
             "Metrics", path: "Metrics",
             [
@@ -205,6 +203,7 @@ let package = Package(
                 .product(name: "Yams", package: "Yams"),
             ],
             exclude: ["Accuracy", "Demo", "Performance"], resources: [.copy("Suites")]),
+        module("SampleMatching", ["Benchmarks"]),
         module(
             "Store",
             [
@@ -219,8 +218,8 @@ let package = Package(
         module(
             "Planning",
             [
-                "Analysis", "Accelerator", "Benchmarks", "Downloads", "Generators", "Metrics", "SourceCommit",
-                .product(name: "Yams", package: "Yams"),
+                "Analysis", "Accelerator", "Benchmarks", "Downloads", "Generators", "Metrics",
+                "SampleMatching", "SourceCommit", .product(name: "Yams", package: "Yams"),
             ]),
         module("StoredWork", ["Planning", "Store"]),
         module("Running", ["StoredWork", "KernelCases", "CZlib"]),
@@ -305,7 +304,9 @@ let package = Package(
         tests(
             "MetricsTests",
             ["Metrics", "Networks", "Records", "Statistics", "Tensor", "Media", "Checkpoints", "SharedCases"]),
-        tests("BenchmarksTests", ["Benchmarks", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
+        tests(
+            "BenchmarksTests",
+            ["Benchmarks", "SampleMatching", "DemoClips", "Media", "Files", "Hashing", "Tensor"]),
         tests(
             "StoreTests",
             [

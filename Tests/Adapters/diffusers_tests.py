@@ -41,7 +41,7 @@ from videos import read_video, stored_videos
 from vlm_tests import SmallModelTests
 
 HERE = Path(__file__).resolve().parent
-ADAPTERS = HERE.parents[1] / "Sources/Models/Generators/External/adapters"
+ADAPTERS = HERE.parents[1] / "Sources/Models/Workers/adapters"
 sys.path.insert(0, str(ADAPTERS))
 
 from i2vbench_diffusers import Unusable, packages, source

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-sys.path.append(str(Path(__file__).resolve().parents[2] / "Sources/Models/Generators/External/adapters"))
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Sources/Models/Workers/adapters"))
 import i2vbench_reads
 
 COMMON = """

@@ -15,7 +15,7 @@ import torch
 from diffusers.pipelines.wan.pipeline_output import WanPipelineOutput
 from PIL import Image
 
-WORKER = Path(__file__).resolve().parents[2] / "Sources/Models/Generators/External/adapters/i2vbench_worker.py"
+WORKER = Path(__file__).resolve().parents[2] / "Sources/Models/Workers/adapters/i2vbench_worker.py"
 # These are exact in every float type.
 FRAMES = numpy.random.default_rng(0).integers(0, 9, (5, 8, 12, 3)).astype("float32") / 8
 PIXELS = (FRAMES * 255).astype("uint8")

@@ -3,6 +3,7 @@ import Checkpoints
 import DemoClips
 import Foundation
 import Media
+import SampleMatching
 import Testing
 
 /// Sample lists, imports and demo clips never replace a file that they did not write.

@@ -28,7 +28,7 @@ struct MessageOptionTests {
         "Sources/Evaluation/Workflows/Shards": ["sweep"],
         "Sources/Evaluation/Workflows": [],
         "Sources/Evaluation/Server": [],
-        "Sources/Models/Generators/External": evaluating,
+        "Sources/Models/Workers": evaluating,
         "Sources/Models/Generators": generating,
         "Sources/Evaluation/Planning/RunConfiguration": [],
         "Sources/Evaluation/Planning/Variants/AblationRows": [],

@@ -1,6 +1,7 @@
 import Benchmarks
 import Foundation
 import Media
+import SampleMatching
 import Testing
 
 struct InputImageCheckTests {

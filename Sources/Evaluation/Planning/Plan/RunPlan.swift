@@ -4,6 +4,7 @@ import Media
 import Metrics
 import Tensor
 @_exported import Records
+@_exported import SampleMatching
 
 /// Everything that the store keeps about a run before its first video, as plain values.
 ///

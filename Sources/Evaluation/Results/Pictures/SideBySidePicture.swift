@@ -3,6 +3,7 @@ import Benchmarks
 import Foundation
 import Media
 import Reports
+import SampleMatching
 import Store
 
 extension JoinedReport {

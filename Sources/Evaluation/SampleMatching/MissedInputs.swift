@@ -1,3 +1,4 @@
+import Benchmarks
 import Media
 import Records
 import Samples

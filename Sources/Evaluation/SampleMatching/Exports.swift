@@ -1,0 +1,2 @@
+// All checks speak of samples and their tables.
+@_exported import Samples
