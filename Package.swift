@@ -325,6 +325,7 @@ let package = Package(
         tests("ResultsTests", ["HarnessTestSupport"]),
         tests("HarnessTests", ["HarnessTestSupport"]),
         tests("WorkflowsTests", ["Workflows", "HarnessTestSupport"]),
+        tests("CodingTests", ["I2VBenchKit", "Server"], exclude: ["Fixtures"]),
         // These start the program, but do not depend on it: every new link would compile them again.
         tests(
             "CommandLineTests",

@@ -2,6 +2,7 @@ import AnalysisTestSupport
 import Foundation
 import FoundationXML
 import Reports
+import TestSupport
 import Testing
 
 @Suite struct ReportFilesTests {

@@ -2,6 +2,7 @@ import AnalysisTestSupport
 import Foundation
 import Reports
 import Statistics
+import TestSupport
 import Testing
 
 @Suite struct CompareTests {

@@ -1,16 +1,14 @@
 import Foundation
 import Testing
 
-/// Compares text with a file in `Fixtures`. With `I2VBENCH_UPDATE_GOLDENS=1` in the environment the file is
-/// rewritten instead, and the test still fails so that nobody leaves it on.
-enum Golden {
-    static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("Fixtures")
-
-    static func expect(
+/// Compares text with a file in the `Fixtures` of the calling test's target. With `I2VBENCH_UPDATE_GOLDENS=1` in the environment
+/// the file is rewritten instead, and the test still fails so that nobody leaves it on.
+package enum Golden {
+    package static func expect(
         _ text: String, equals name: String, sourceLocation: SourceLocation = #_sourceLocation
     ) throws {
-        let file = folder.appendingPathComponent(name)
+        let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        let file = tests.appendingPathComponent("\(sourceLocation.moduleName)/Fixtures/\(name)")
         if ProcessInfo.processInfo.environment["I2VBENCH_UPDATE_GOLDENS"] == "1" {
             try Data(text.utf8).write(to: file)
             Issue.record("rewrote \(name)", sourceLocation: sourceLocation)
