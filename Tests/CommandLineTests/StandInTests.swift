@@ -70,6 +70,8 @@ struct StandInTests {
             ] + Self.quick)
         let words = "built not to depend on its components"
         #expect(result.errors.prefix { $0 != "\n" }.contains(words))
+        #expect((result.errors + result.output).ranges(of: words).count == 1)
+        #expect(try project.run(["show", "out"]).output.ranges(of: words).count == 1)
         #expect(try project.text("out/report.md").split(separator: "\n")[1].contains(words))
         #expect(try !project.text("out/report.md").contains(#/(helps|hurts) most/#))
 

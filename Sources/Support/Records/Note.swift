@@ -11,7 +11,7 @@ package struct Note: Sendable, Hashable, Codable {
         case note, warning, failure
     }
 
-    /// The subject of a note. The terminal prints one note for each topic.
+    /// The subject of a note. The results do not repeat a topic that has come up during the work.
     package enum Topic: Sendable, Hashable {
         case text(String)
         /// A video could not be generated, read or scored.
@@ -22,6 +22,8 @@ package struct Note: Sendable, Hashable, Codable {
         case plan(String)
         /// The work does not fit into memory.
         case memory
+        /// Another device would do the work faster.
+        case device
     }
 
     /// The message. It is empty for a fact whose caveat says everything.

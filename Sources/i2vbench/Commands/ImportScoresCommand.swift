@@ -77,7 +77,7 @@ struct ImportScoresCommand: ExampleCommand {
             in: out.map { ResultFolder($0) } ?? ResultFolder(name: file.fileName.withoutEnding, for: file),
             command: recorded, writesReport: !reports.noReport,
             note: printToStandardError)
-        try messages.show(imported.summary, messages.text(of: imported))
+        try messages.show(imported.summary, ConsoleObserver(messages).text(of: imported))
         for stray in scores.strays { printToStandardError("skipped: \(stray.file): \(stray.reason)") }
         if !scores.strays.isEmpty { throw ExitStatus.partial.exit }
     }

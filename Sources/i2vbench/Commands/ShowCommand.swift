@@ -77,7 +77,8 @@ struct ShowCommand: ExampleCommand {
         var texts = try results.runs.map { run in
             var screen = ResultScreen(try run.report().report(), isWhole: true)
             screen.perVideo = perVideo
-            return (results.isSweep ? run.name.withoutControlCharacters + "\n\n" : "") + screen.text
+            let heading = results.isSweep ? run.name.withoutControlCharacters + "\n\n" : ""
+            return heading + screen.text(through: NoteGate())
         }
         texts += results.missingTestSets.map { "\($0.withoutControlCharacters): not run yet" }
         if results.isSweep, results.isLastExperiment {

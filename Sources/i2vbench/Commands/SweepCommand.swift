@@ -105,7 +105,7 @@ struct MergeCommand: ShortHelpCommand {
         sweep.context.keepsVideos = edits.keepVideos
         let results = try sweep.merge(shards, observer: console, interruption: interruption)
         if !results.outcomes.contains(where: \.isInterrupted) {
-            try messages.show(results, perVideo: values.perVideo, after: console.announced)
+            try console.show(results, perVideo: values.perVideo)
         }
         if results.exitCode != 0 { throw ExitCode(results.exitCode) }
     }

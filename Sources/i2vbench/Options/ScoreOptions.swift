@@ -105,10 +105,11 @@ extension ScoreOptions {
     ) throws {
         let evaluation = try self.evaluation(configuration, folder: folder)
         var driver = try evaluation.driver
-        let performed = try work.perform(&driver, on: devices, messages, endsWithResults: !messages.json) {
+        let console = ConsoleObserver(messages, endsWithResults: !messages.json)
+        let performed = try work.perform(&driver, on: devices, console) {
             try $0.run(observer: $1, interruption: $2)
         }
-        guard let (done, announced) = performed else { return }
+        guard let done = performed else { return }
         if let interrupted = done.interrupted {
             messages.note(interrupted, in: store ?? evaluation.folder.path)
             throw ExitStatus.interrupted.exit
@@ -118,9 +119,7 @@ extension ScoreOptions {
         messages.noteWork(of: [found.outcome])
         try messages.show(
             JSONResult(found, perVideo: work.values.perVideo),
-            messages.text(
-                of: found, store: evaluation.context.storePath, perVideo: work.values.perVideo,
-                after: announced))
+            console.text(of: found, store: evaluation.context.storePath, perVideo: work.values.perVideo))
         if case .score(let videos, _, _) = configuration.task,
             let hint = FolderHints.hint(for: found.report, words: videos)
         {

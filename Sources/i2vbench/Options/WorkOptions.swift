@@ -66,10 +66,11 @@ struct WorkOptions: ParsableArguments {
     /// Runs `body` with a console and Ctrl-C. Returns nil if this process had something else to do: a dry run, a check of the
     /// inputs, or the work of one device for another process.
     func perform<Results>(
-        _ driver: inout EvaluationDriver, on devices: DeviceList, _ messages: OutputOptions,
-        endsWithResults: Bool, printsList: Bool = false,
+        _ driver: inout EvaluationDriver, on devices: DeviceList, _ console: ConsoleObserver,
+        printsList: Bool = false,
         _ body: (EvaluationDriver, ConsoleObserver, Interruption) throws -> Results
-    ) throws -> (results: Results, announced: Set<Note.Topic>)? {
+    ) throws -> Results? {
+        let messages = console.messages
         if let checkInputs {
             try checkInputs.checkInputs(of: driver, messages)
             return nil
@@ -93,12 +94,11 @@ struct WorkOptions: ParsableArguments {
         }
 
         let interruption = Interruption()
-        let console = ConsoleObserver(messages, endsWithResults: endsWithResults)
         driver.announce = console.announce
         let watch = console.watch(interruption)
         defer { withExtendedLifetime(watch) {} }
         return try PlanningProgress.$current.withValue(PlanningProgress(messages)) {
-            (try body(driver, console, interruption), console.announced)
+            try body(driver, console, interruption)
         }
     }
 }

@@ -8,8 +8,8 @@ import Synchronization
 ///
 /// A run reports its stages (download, generate, score, …) with `begin`, `advance` and `end`, and each stage normally gets its
 /// own progress bar. A long sweep alternates between generating and scoring in rounds. It keeps one bar of generated videos
-/// through all rounds, and shows the scoring as a remark on that bar. Printed notes are remembered by topic, so that the results
-/// need not repeat them.
+/// through all rounds, and shows the scoring as a remark on that bar. The command's results are printed here too,
+/// so that all notes go through one `NoteGate`.
 final class ConsoleObserver: NoteObserver {
     private struct State {
         var reporter: ProgressReporter?
@@ -45,17 +45,12 @@ final class ConsoleObserver: NoteObserver {
         var reportedAt = ContinuousClock.now
     }
 
-    private let messages: OutputOptions
+    let messages: OutputOptions
     /// The title of the bar during generation, which counts videos or the steps of a single one.
     private let label: String
     private let endsWithResults: Bool
     private let state = Mutex(State())
-    private let topics = Mutex<Set<Note.Topic>>([])
-
-    /// The topics of the notes that have been printed. Neither further test sets nor the results repeat them.
-    var announced: Set<Note.Topic> { topics.withLock(\.self) }
-
-    private func hasAnnounced(_ topic: Note.Topic) -> Bool { topics.withLock { $0.contains(topic) } }
+    private let gate = NoteGate()
 
     /// - Parameter endsWithResults: whether the command will list the failed videos with its results. Until then, it
     ///   says only why generating fails, once for each reason.
@@ -70,8 +65,8 @@ final class ConsoleObserver: NoteObserver {
 
     var stage: RunStage? { state.withLock(\.stage) }
 
-    /// The estimated time of networks on the CPU, summed over all test sets so far.
-    private let secondsOnCPU = Mutex(0.0)
+    /// The estimated time of networks on the CPU, for each plan so far.
+    private let secondsOnCPU = Mutex<[Note.Topic: Double]>([:])
     /// The longest that any test set has estimated for generating one video.
     private let secondsPerVideo = Mutex<Double?>(nil)
     /// The estimate for scoring the current test set, which serves until its first video is scored.
@@ -81,11 +76,9 @@ final class ConsoleObserver: NoteObserver {
     @Sendable func announce(_ plan: RunPlan, _ estimate: PlanEstimate, awaitsDownload: Bool) {
         var text = DryRunText(plan: plan, estimate: estimate)
         text.awaitsDownload = awaitsDownload
-        if let warning = text.emptyAblation, !hasAnnounced(warning.topic) { receive(warning) }
+        if let warning = text.emptyAblation { receive(warning) }
         announceHeadline(text)
-        if let warning = estimate.memoryWarning(), !hasAnnounced(.memory) {
-            receive(Note(warning, .warning, about: .memory))
-        }
+        if let warning = estimate.memoryWarning() { receive(Note(warning, .warning, about: .memory)) }
     }
 
     private func announceHeadline(_ text: DryRunText) {
@@ -94,18 +87,16 @@ final class ConsoleObserver: NoteObserver {
         // The number of these is part of the topic, so that the changed plan is announced again.
         let builtInModels = plan.variants.count { $0.weights == .demo }
         let topic = Note.Topic.plan("\(plan.testSetName) with \(builtInModels) built-in models")
-        guard !hasAnnounced(topic), let headline = text.headline else { return }
+        guard let headline = text.headline else { return }
         receive(Note(headline, about: topic))
 
         let seconds = secondsOnCPU.withLock { seconds in
-            seconds += text.secondsOfNetworksOnCPU
-            return seconds
+            seconds[topic] = text.secondsOfNetworksOnCPU
+            return seconds.values.reduce(0, +)
         }
-        let advice = DryRunText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel)
-        guard let advice, !hasAnnounced(.text(advice)) else {
-            return
+        if let advice = DryRunText.gpuAdvice(secondsOnCPU: seconds, smallModel: text.optionForSmallModel) {
+            receive(Note(advice, about: .device))
         }
-        receive(Note(advice))
     }
 
     func plan(_ plan: RunPlan, _ estimate: PlanEstimate) {
@@ -113,9 +104,7 @@ final class ConsoleObserver: NoteObserver {
         if let seconds = estimate.generationSeconds, estimate.missingVideos > 0 {
             secondsPerVideo.withLock { $0 = max($0 ?? 0, seconds / Double(estimate.missingVideos)) }
         }
-        for note in DryRunText(plan: plan, estimate: estimate).notes where !hasAnnounced(note.topic) {
-            receive(note)
-        }
+        for note in DryRunText(plan: plan, estimate: estimate).notes { receive(note) }
     }
 
     func begin(_ stage: RunStage, total: Int, done: Int) {
@@ -173,14 +162,17 @@ final class ConsoleObserver: NoteObserver {
     func receive(_ note: Note) {
         guard !messages.quiet else { return }
         // The results will list all failed videos. Until then, failures in scoring, and repeated ones, need `--verbose`.
-        if endsWithResults, note.level == .failure, case .failure = note.topic,
-            stage == .score || hasAnnounced(note.topic)
-        {
+        if endsWithResults, note.level == .failure, case .failure = note.topic, stage == .score {
             return detail(note.line)
         }
-        topics.withLock { _ = $0.insert(note.topic) }
-        write(note.line)
+        if gate.admits(note, groupsFailures: endsWithResults) {
+            write(note.line)
+        } else if note.level == .failure {
+            detail(note.line)
+        }
     }
+
+    func text(of screen: ResultScreen) -> String { screen.text(through: gate) }
 
     private func write(_ text: String) {
         state.withLock { state in

@@ -232,7 +232,7 @@ struct DryRunText {
 
     /// The warnings about what would be skipped or fail.
     var problems: [String] {
-        [emptyAblation.map { _ in ScoreFact.Kind.emptyAblation.text() }].compactMap(\.self)
+        [emptyAblation?.text].compactMap(\.self)
             + (preview?.warnings ?? []) + plan.noteTexts(at: .warning)
             + [plan.stoppingNote].compactMap(\.self)
     }
@@ -315,10 +315,7 @@ struct DryRunText {
     private var isAblation: Bool { Set(plan.variants.compactMap(\.toggles)).count > 1 }
 
     /// The warning that an ablation of the small model is pointless. It is printed before anything else.
-    var emptyAblation: Note? {
-        guard plan.variants.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
-        return .warning(ScoreFact.Kind.emptyAblation.text())
-    }
+    var emptyAblation: Note? { Note(emptyAblationOf: plan.variants) }
 
     private var advice: [String] {
         var lines: [String] = []
@@ -409,5 +406,13 @@ extension RunPlan {
             if case .subset(let samples, let total) = fact.kind { return "\(samples) of \(total) samples" }
         }
         return nil
+    }
+}
+
+extension Note {
+    /// The warning that an ablation of the small model is pointless, or nil if these variants are no such ablation.
+    init?(emptyAblationOf variants: [Variant]) {
+        guard variants.standInFacts.contains(where: { $0.kind == .emptyAblation }) else { return nil }
+        self = .warning(ScoreFact.Kind.emptyAblation.text())
     }
 }

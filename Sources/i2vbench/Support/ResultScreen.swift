@@ -19,16 +19,12 @@ struct ResultScreen {
     var table: MainTable?
     var listsFailures = false
     var perVideo = false
-    /// The topics of the notes that the command has printed before the results.
-    var announced: Set<Note.Topic> = []
 
     /// The kinds of findings that are not printed, because the remarks and the legend cover them.
     private static let kindsCoveredByRemarks: Set<Finding.Kind> = [.unfinished, .failures, .inputs]
 
-    var text: String {
-        let tables = runs.map {
-            RunTables(report: $0.report, listsFailures: listsFailures, announced: announced)
-        }
+    func text(through gate: NoteGate) -> String {
+        let tables = runs.map { RunTables(report: $0.report, listsFailures: listsFailures) }
         let scores =
             perVideo ? zip(runs, tables).map { ($0.name.map { $0 + "\n\n" } ?? "") + $1.perVideo } : []
         let isDetailed = table != nil
@@ -40,9 +36,9 @@ struct ResultScreen {
         }
         let main = (table ?? page.table).beside(page.findings)
         let results =
-            [SummaryTable(main, isDetailed: isDetailed, announced: announced).text]
-            + mergedAcrossTestSets(tables.map(\.totals))
-        let remarks = mergedAcrossTestSets(tables.map(newRemarks)).map { $0.fitted(to: STDOUT_FILENO) }
+            [SummaryTable(main, isDetailed: isDetailed).text] + mergedAcrossTestSets(tables.map(\.totals))
+        let remarksByTestSet = tables.map { $0.remarks(isDetailed: isDetailed).compactMap(gate.line) }
+        let remarks = mergedAcrossTestSets(remarksByTestSet).map { $0.fitted(to: STDOUT_FILENO) }
         let paragraphs = [remarks, results, page.mainEffects.map(Self.text(of:)), findings]
         let parts = scores + paragraphs.map { $0.joined(separator: "\n") }
         return parts.filter { !$0.isEmpty }.joined(separator: "\n\n").withoutControlCharacters
@@ -54,11 +50,6 @@ struct ResultScreen {
         let lines =
             "\(effects.title): \(MainEffects.definition).".wrapped() + [table.text] + effects.legend.wrapped()
         return lines.joined(separator: "\n").replacing("\u{A0}", with: " ")
-    }
-
-    /// The remarks that no warning has made before the videos.
-    private func newRemarks(of tables: RunTables) -> [String] {
-        tables.remarks(isDetailed: table != nil).filter { !announced.contains($0.topic) }.map(\.line)
     }
 
     /// Merges the lines of several test sets. A line that all have is printed once. Any other gets the names of its test sets in
@@ -81,25 +72,20 @@ extension ResultScreen {
     }
 }
 
-extension OutputOptions {
+extension ConsoleObserver {
     /// The results of a run, and where its database and its report are.
     ///
     /// - Parameter store: nil for the database in its folder.
-    func text(
-        of run: EvaluationReport, store: String? = nil, perVideo: Bool = false,
-        after announced: Set<Note.Topic> = []
-    ) -> String {
-        screen(of: run, perVideo: perVideo, after: announced) + "\n\n"
+    func text(of run: EvaluationReport, store: String? = nil, perVideo: Bool = false) -> String {
+        screen(of: run, perVideo: perVideo) + "\n\n"
             + Self.paths(of: run.folder, store: store, hasReport: run.isWritten)
     }
 
-    private func screen(of run: EvaluationReport, perVideo: Bool, after announced: Set<Note.Topic>) -> String
-    {
-        var screen = ResultScreen(run.report, isWhole: verbose)
-        screen.listsFailures = verbose
+    private func screen(of run: EvaluationReport, perVideo: Bool) -> String {
+        var screen = ResultScreen(run.report, isWhole: messages.verbose)
+        screen.listsFailures = messages.verbose
         screen.perVideo = perVideo
-        screen.announced = announced
-        return screen.text
+        return text(of: screen)
     }
 
     private static func paths(of folder: URL, store: String? = nil, hasReport: Bool) -> String {
@@ -113,9 +99,7 @@ extension OutputOptions {
     ///
     /// - Parameters:
     ///   - asList: false to print the JSON record of the only test set alone.
-    func show(_ sweep: SweepReport, perVideo: Bool, after announced: Set<Note.Topic>, asList: Bool = true)
-        throws
-    {
+    func show(_ sweep: SweepReport, perVideo: Bool, asList: Bool = true) throws {
         let records = zip(sweep.names, sweep.runs).map { name, run in
             var record = JSONResult(run, perVideo: perVideo)
             record.summary["suite_name"] = name
@@ -129,18 +113,18 @@ extension OutputOptions {
         let paths = Self.paths(
             of: sweep.folder, hasReport: sweep.runs.contains(where: \.isWritten))
         let tables = sweep.paperTables == nil ? "" : "\ntables: \(sweep.folder.path)/table-*.md"
-        let screen = status + text(of: sweep, perVideo: perVideo, after: announced) + "\n\n" + paths + tables
-        if asList { try show(records, screen) } else { try show(records[0], screen) }
+        let screen = status + text(of: sweep, perVideo: perVideo) + "\n\n" + paths + tables
+        if asList { try messages.show(records, screen) } else { try messages.show(records[0], screen) }
     }
 
-    private func text(of sweep: SweepReport, perVideo: Bool, after announced: Set<Note.Topic>) -> String {
-        guard sweep.runs.count > 1, !verbose, let page = sweep.page else {
+    private func text(of sweep: SweepReport, perVideo: Bool) -> String {
+        guard sweep.runs.count > 1, !messages.verbose, let page = sweep.page else {
             return zip(sweep.names, sweep.runs).map { name, run in
                 (sweep.runs.count > 1 ? name + "\n\n" : "")
-                    + screen(of: run, perVideo: perVideo, after: announced)
+                    + screen(of: run, perVideo: perVideo)
             }.joined(separator: "\n\n")
         }
         let runs = zip(sweep.names, sweep.runs).map { ResultScreen.Run(name: $0, report: $1.report) }
-        return ResultScreen(runs: runs, page: page, perVideo: perVideo, announced: announced).text
+        return text(of: ResultScreen(runs: runs, page: page, perVideo: perVideo))
     }
 }

@@ -7,12 +7,9 @@ struct RunTables {
     private let report: Report
     private let content: ReportContent
     private let listsFailures: Bool
-    /// The topics of the notes that the command has printed before the results.
-    private let announced: Set<Note.Topic>
 
     /// - Parameter listsFailures: whether every failed video is named, not the first few for each reason.
-    init(report: Report, listsFailures: Bool, announced: Set<Note.Topic>) {
-        self.announced = announced
+    init(report: Report, listsFailures: Bool) {
         self.report = report
         content = report.shown
         self.listsFailures = listsFailures
@@ -21,12 +18,13 @@ struct RunTables {
     /// Returns the remarks on the files and failures of the run, which are printed before the table.
     ///
     /// - Parameter isDetailed: whether it also has the routine notes and the events, and counts files of which none was skipped.
-    func remarks(isDetailed: Bool) -> [Note] {
+    func remarks(isDetailed: Bool) -> [Remark] {
         let files = (content.files ?? []).flatMap { files in
             (isDetailed || !files.leftOut.isEmpty ? ["\(files.subject): \(files.summary)"] : []) + files.notes
         }
         let others = isDetailed ? events : []
-        return files.map { Note($0) } + notes(isDetailed: isDetailed) + others.map { Note($0) }
+        let notes = files.map { Note($0) } + notes(isDetailed: isDetailed)
+        return notes.map { Remark(note: $0) } + failures + others.map { Remark(note: Note($0)) }
     }
 
     private var events: [String] {
@@ -109,8 +107,9 @@ struct RunTables {
         }
         var notes = (content.scriptWarnings + shown.texts).map(Note.routine)
         notes += report.doubts { $0.outcome == .minor }.map(Note.routine) + unavailable + skips
+        if let emptyAblation = Note(emptyAblationOf: content.variants) { notes.append(emptyAblation) }
         if let unfinishedNotice { notes.append(Note(unfinishedNotice)) }
-        return notes + failures.map { Note($0) }
+        return notes
     }
 
     /// Returns false if all metrics that a fact is about lack their weights.
@@ -120,23 +119,25 @@ struct RunTables {
     }
 
     /// A line for each reason, with the metrics that it holds for and the first videos.
-    private var failures: [String] {
+    private var failures: [Remark] {
         let groups = FailureGroup.all(of: content.allFailures)
         let listed = groups.prefix(listsFailures ? .max : Self.mostFailureLines)
         // A reason that was printed during the run is shortened to “for the reason above”, but only if there is just one.
         // Unfinished work does not count as a reason, because it results from the others.
         let hasOneReason = Set(groups.map(\.cause)).subtracting([.plain(.unfinished)]).count == 1
 
-        var lines = listed.map { group in
-            let isKnown = hasOneReason && announced.contains(.failure(group.cause))
-            return "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
-                + (isKnown ? ", for the reason above" : ": \(group.reason)")
+        var remarks = listed.map { group in
+            let subject = "failed: \(group.stages.joined(separator: ", ")) of \(described(group))"
+            let line = "\(subject): \(group.reason)"
+            return Remark(
+                note: Note(line, about: .failure(group.cause)),
+                reminder: hasOneReason ? "\(subject), for the reason above" : line)
         }
         if listed.count < groups.count {
-            lines.append(
-                "failed for \(CountText.text(groups.count - listed.count, "more reason")): see report.json")
+            let rest = CountText.text(groups.count - listed.count, "more reason")
+            remarks.append(Remark(note: Note("failed for \(rest): see report.json")))
         }
-        return lines
+        return remarks
     }
 
     /// The notes on metrics without weights: one for all that a download would fix, and one for each reason that needs another

@@ -15,8 +15,6 @@ struct SummaryTable {
     private let main: MainTable
     /// Whether it has the ids that commands take, the numbers of videos, and all caveats.
     private let isDetailed: Bool
-    /// The topics of the notes that the command has printed before the results.
-    private let announced: Set<Note.Topic>
     private let weights: WeightMarks
     /// The rows and columns of the table.
     private let measures: [MainTable.Measure]
@@ -38,8 +36,7 @@ struct SummaryTable {
         case variantRows
     }
 
-    init(_ table: MainTable, isDetailed: Bool, announced: Set<Note.Topic>) {
-        self.announced = announced
+    init(_ table: MainTable, isDetailed: Bool) {
         let main = isDetailed ? table : table.withMainDefaults
         self.isDetailed = isDetailed
         self.main = main
@@ -93,7 +90,7 @@ struct SummaryTable {
         main.caveats { caveat in
             switch caveat.kind {
             // Commands print these above the table.
-            case .status, .failed: true
+            case .status, .failed, .found(.emptyAblation): true
             // A finding below the table or a note above it has these, with their remedies.
             case .doubt, .unequalSets: true
             case .found(.standIn(.demo)): !weights.legend.isEmpty
@@ -111,7 +108,6 @@ struct SummaryTable {
     private func isPrintedAsNote(_ kind: ScoreFact.Kind) -> Bool {
         let facts = main.measures.uniqued(by: \.testSet).flatMap { main.report(of: $0).content.facts }
         return facts.contains { $0.kind == kind && $0.note != nil }
-            || announced.contains(.text(kind.text()))
     }
 
     /// The sentence that says where to find the metrics and variants that the table omits; empty if it has all.

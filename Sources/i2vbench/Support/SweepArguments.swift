@@ -58,15 +58,15 @@ struct SweepArguments: ParsableArguments {
         sweep.withPublished = published.withPublished
         sweep.backup = saveTo.map { .init(folder: SweepFolder($0), interval: saveEvery * 60) }
 
-        func perform() throws -> (results: SweepReport, announced: Set<Note.Topic>)? {
+        let console = ConsoleObserver(messages, endsWithResults: !messages.json && shard == nil)
+        func perform() throws -> SweepReport? {
             var driver = try sweep.driver()
             return try work.perform(
-                &driver, on: sweep.plan.devices, messages, endsWithResults: !messages.json && shard == nil,
-                printsList: printsList, sweep.results)
+                &driver, on: sweep.plan.devices, console, printsList: printsList, sweep.results)
         }
         let performed = try work.dryRun ? perform() : sweep.withClaimedFolder(perform)
-        guard let (results, announced) = performed else { return }
-        try show(results, of: sweep, after: announced, asList: printsList)
+        guard let results = performed else { return }
+        try show(results, of: sweep, on: console, asList: printsList)
     }
 
     private func printText(of source: PlanSource) throws {
@@ -78,7 +78,7 @@ struct SweepArguments: ParsableArguments {
     }
 
     private func show(
-        _ results: SweepReport, of sweep: SweepEvaluation, after announced: Set<Note.Topic>, asList: Bool
+        _ results: SweepReport, of sweep: SweepEvaluation, on console: ConsoleObserver, asList: Bool
     ) throws {
         messages.noteWork(of: results.outcomes)
         let interrupted = results.outcomes.first(where: \.isInterrupted)
@@ -95,8 +95,7 @@ struct SweepArguments: ParsableArguments {
                 messages.note("When all shards have finished, run `\(sweep.mergeCommand)`")
             }
         } else if interrupted == nil {
-            try messages.show(
-                results, perVideo: work.values.perVideo, after: announced, asList: asList)
+            try console.show(results, perVideo: work.values.perVideo, asList: asList)
         }
         if results.exitCode != 0 { throw ExitCode(results.exitCode) }
     }
