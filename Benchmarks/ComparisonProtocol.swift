@@ -12,8 +12,6 @@ package struct ComparisonProtocol: Sendable, Hashable, Codable {
     package let framesPerSecond: Double
     package let source: String
 
-    private enum CodingKeys: String, CodingKey { case id, width, height, frames, framesPerSecond, source }
-
     /// The protocol of ConsistI2V's human evaluation: 256×256, 16 frames, 8 fps.
     ///
     /// Differs: the paper names neither the filter nor the order of cutting and scaling. Scaling comes first here.

@@ -98,8 +98,6 @@ package struct DemoExport: Sendable {
         var boxes: String?
         var split: DemoSplit
         var motion: [String]
-
-        private enum CodingKeys: String, CodingKey { case video, flow, boxes, split, motion }
     }
 
     /// The paths of the files that an earlier export wrote, which may be replaced.

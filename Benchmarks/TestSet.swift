@@ -12,8 +12,6 @@ package struct TestSetProtocol: Sendable, Hashable, Codable {
     package var height: Int
     package var framesPerSecond: Double
 
-    private enum CodingKeys: String, CodingKey { case frames, width, height, framesPerSecond }
-
     package init(frames: Int, width: Int, height: Int, framesPerSecond: Double) {
         self.frames = frames
         self.width = width
@@ -119,8 +117,6 @@ enum TestSetHash {
         let samples: [Sample]
         /// SHA-256 of what each sample is made from, in the order of the samples.
         let inputs: [String]
-
-        private enum CodingKeys: String, CodingKey { case definition, samples, inputs }
     }
 
     /// The metrics that are hashed for a test set of the user's own files, in place of its actual default metrics. Stored

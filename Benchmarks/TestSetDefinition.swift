@@ -28,8 +28,6 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
         /// Ids of metrics that are not computed on it.
         package var except: [String]?
 
-        private enum CodingKeys: String, CodingKey { case id, clips, aliases, only, except }
-
         package init(
             id: String, clips: Int?, aliases: [String]? = nil, only: [String]? = nil, except: [String]? = nil
         ) {
@@ -108,10 +106,6 @@ package struct TestSetDefinition: Sendable, Hashable, Codable {
         package var count: Int?
         /// Decides the selection, captions and conditioning frames.
         package var seed: UInt64
-
-        private enum CodingKeys: String, CodingKey {
-            case layout, homepage, annotations, media, objects, scenes, prompts, split, release, count, seed
-        }
 
         package init(
             layout: String, homepage: String, annotations: [String], media: [String],

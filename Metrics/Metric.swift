@@ -92,8 +92,6 @@ public struct VideoScore: Sendable, Codable, Equatable {
     /// Named parts: curves, cosines, per-pair errors.
     package var parts: [String: [Double]]
 
-    private enum CodingKeys: String, CodingKey { case value, parts }
-
     package init(value: Double, parts: [String: [Double]] = [:]) {
         self.value = value
         self.parts = parts
@@ -258,8 +256,6 @@ package struct VideoMetadata: Sendable, Hashable, Codable {
     package var framesPerSecond: Double
     /// Whether the frames are separate images, not a sequence.
     package var areImages: Bool?
-
-    private enum CodingKeys: String, CodingKey { case width, height, frames, framesPerSecond, areImages }
 
     package init(width: Int, height: Int, frames: Int?, framesPerSecond: Double, areImages: Bool = false) {
         (self.width, self.height) = (width, height)

@@ -191,8 +191,6 @@ package struct DatasetFinding: Error, Sendable, Hashable, Codable {
     package var path: String
     package var detail: String
 
-    private enum CodingKeys: String, CodingKey { case kind, path, detail }
-
     package init(_ kind: Kind, _ path: String, _ detail: String = "") {
         self.kind = kind
         self.path = path

@@ -14,8 +14,6 @@ package struct DatasetRelease: Sendable, Decodable {
         package var path: String
         package var bytes: Int?
         package var sha256: String?
-
-        private enum CodingKeys: String, CodingKey { case repository, revision, path, bytes, sha256 }
     }
 
     /// Who made the dataset and who hosts the archives.
@@ -31,10 +29,6 @@ package struct DatasetRelease: Sendable, Decodable {
     var fps: Double?
     /// Width and height of the released videos.
     var size: [Int]?
-
-    private enum CodingKeys: String, CodingKey {
-        case source, terms, archives, instructions, caution, fps, size
-    }
 
     private init() {}
 

@@ -40,8 +40,6 @@ package struct FrozenSamples: Sendable, Hashable, Codable {
     package var data: String
     package var samples: [Entry]
 
-    private enum CodingKeys: String, CodingKey { case format, definition, hash, data, samples }
-
     init(definition: TestSetDefinition, hash: String, data: String, samples: [Entry]) {
         self.definition = definition
         self.hash = hash

@@ -17,8 +17,6 @@ package struct PublishedClip: Sendable, Hashable, Codable {
     /// The number of frames of the video, if it is known without decoding it.
     package var videoLength: Int?
 
-    private enum CodingKeys: String, CodingKey { case frames, stride, draw, videoLength }
-
     package init(frames: Int, stride: Int, draw: UInt64) {
         self.frames = frames
         self.stride = stride

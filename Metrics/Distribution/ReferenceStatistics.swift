@@ -33,11 +33,6 @@ package struct ReferenceStatistics: Sendable, Equatable {
         /// Device and precision of the network, such as `fp32` or `fp32-cuda`.
         package var arithmetic: String?
 
-        private enum CodingKeys: String, CodingKey {
-            case metric, extractor, preprocessing, weights, weightClass, vectors, videos, framesPerVideo,
-                videoSize, source, arithmetic
-        }
-
         package init(
             metric: String? = nil, extractor: String? = nil, preprocessing: String? = nil,
             weights: String? = nil, weightClass: String? = nil, vectors: Int? = nil, videos: Int? = nil,

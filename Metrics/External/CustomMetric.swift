@@ -132,8 +132,6 @@ package final class CustomMetric: Metric {
         var image: String?
         var prompt: String?
         var options: [String: OptionValue]
-
-        private enum CodingKeys: String, CodingKey { case video, pictures, image, prompt, options }
     }
 
     /// - Parameters:

@@ -5,8 +5,6 @@ package struct FeatureKey: Sendable, Hashable, Codable, Comparable {
     /// The name of the preprocessing, such as `vbench_float`, `openai_pil`, `text77` or `pair_mae`.
     package var preprocessing: String
 
-    private enum CodingKeys: String, CodingKey { case extractor, preprocessing }
-
     package init(extractor: String, preprocessing: String) {
         self.extractor = extractor
         self.preprocessing = preprocessing

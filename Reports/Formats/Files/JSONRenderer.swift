@@ -46,12 +46,6 @@ package struct JSONRenderer: Sendable {
         package var claims: [Claim]?
         /// The defects of the videos. They are omitted if no video has one.
         package var defects: [FoundDefect]?
-
-        private enum CodingKeys: String, CodingKey {
-            case format, formatVersion, content, earlyStopping, aggregates, comparisons, meanCurves,
-                correlations, seedScatter, events, worstCases, drift, bootstrap, ranking, vbenchTotals,
-                vbenchScores, factors, plannedComparisons, contrasts, effects, claims, defects
-        }
     }
 
     package struct Bootstrap: Sendable, Codable, Equatable {
@@ -59,8 +53,6 @@ package struct JSONRenderer: Sendable {
         package var resamples: Int
         package var level: Double
         package var seed: UInt64
-
-        private enum CodingKeys: String, CodingKey { case method, resamples, level, seed }
     }
 
     /// The means and descriptions of a report, without its tests and without the values of single videos.
@@ -118,20 +110,14 @@ package struct WrittenReport: Decodable {
     package var pictures: [ReportContent.Picture]
     package var metrics: [Row]
 
-    private enum CodingKeys: String, CodingKey { case provenance, pictures, metrics }
-
     package struct Row: Decodable {
         package var id: String
-
-        private enum CodingKeys: String, CodingKey { case id }
     }
 
     /// Reads the `report.json` of a folder. Returns nil if it is missing or unreadable.
     package static func read(in folder: URL) -> WrittenReport? {
         struct Record: Decodable {
             var content: WrittenReport
-
-            private enum CodingKeys: String, CodingKey { case content }
         }
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase

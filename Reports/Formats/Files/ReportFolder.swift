@@ -55,10 +55,6 @@ package final class ReportFolder {
         var isTrial: Bool?
         /// True if only its name and contents suggest that an earlier version has written it.
         var isUnproven: Bool?
-
-        private enum CodingKeys: String, CodingKey {
-            case path, group, sha256, pending, origin, isKept, isTrial, isUnproven
-        }
     }
 
     /// The plan or command that wrote an excerpt. Several can share a folder, and each removes only its own files.
@@ -70,8 +66,6 @@ package final class ReportFolder {
         package var plan: String?
         /// How many videos the results have, if options changed the plan.
         package var videos: Int?
-
-        private enum CodingKeys: String, CodingKey { case name, options, plan, videos }
 
         package init(_ name: String, plan: String? = nil, options: [String] = []) {
             self.name = name
@@ -93,10 +87,6 @@ package final class ReportFolder {
         var isResults: Bool?
         /// The subfolders with the reports of a bundle's test sets.
         var subfolders: [String]?
-
-        private enum CodingKeys: String, CodingKey {
-            case subject, source, removedExports, isResults, subfolders
-        }
     }
 
     package static let recordName = ExportRecord.reportName

@@ -8,8 +8,6 @@ struct GalleryTimeline: Encodable {
         var frame: Int
         var last: Int
         var text: String
-
-        private enum CodingKeys: String, CodingKey { case kind, frame, last, text }
     }
 
     /// A series between its lowest and highest value, as one letter for each point.
@@ -17,8 +15,6 @@ struct GalleryTimeline: Encodable {
         var first: Int
         var last: Int
         var heights: String
-
-        private enum CodingKeys: String, CodingKey { case first, last, heights }
 
         private static let mostPoints = 100
 
@@ -50,8 +46,6 @@ struct GalleryTimeline: Encodable {
     let motion: Line?
     /// One line for each of the gallery's metrics, in their order.
     let lines: [Line?]
-
-    private enum CodingKeys: String, CodingKey { case frames, rate, events, motion, lines }
 
     /// - Parameter measures: one for each of the gallery's metrics, or nil for a metric without per-frame values.
     init(_ timeline: ReportContent.Timeline, measures: [FrameMeasure?]) {

@@ -112,6 +112,4 @@ package struct RequestPreview: Sendable, Encodable {
     package var prompt: String
     package var negativePrompt: String
     package var seed: UInt64
-
-    private enum CodingKeys: String, CodingKey { case sample, image, prompt, negativePrompt, seed }
 }

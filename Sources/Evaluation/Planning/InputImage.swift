@@ -11,8 +11,6 @@ final class InputImage {
         let hash: String?
         let width: Int
         let height: Int
-
-        private enum CodingKeys: String, CodingKey { case hash, width, height }
     }
 
     private let sample: Sample

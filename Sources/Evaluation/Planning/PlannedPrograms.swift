@@ -11,8 +11,6 @@ package struct PlannedProgram: Sendable, Hashable, Codable {
     package var notes: [String]
     /// The warnings in the script's own words, or nil if it gave none. In a bundle the list is empty.
     package var scriptWarnings: [String]?
-
-    private enum CodingKeys: String, CodingKey { case user, key, notes, scriptWarnings }
 }
 
 extension ResolvedPlan {

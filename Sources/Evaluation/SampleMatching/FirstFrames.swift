@@ -33,8 +33,6 @@ final class FirstFrames {
         var fits: [Int] = []
         /// The distance from the nearest image, if that rules out the assigned one.
         var rivalDistance: Float?
-
-        private enum CodingKeys: String, CodingKey { case distance, fits, rivalDistance }
     }
 
     /// The `ImagePattern` distance up to which two images are the same. Resizing and compression stay below it.

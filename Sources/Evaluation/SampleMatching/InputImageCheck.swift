@@ -22,10 +22,6 @@ package struct InputImageCheck {
             case unknownImage
             /// A file could not be read.
             case unchecked(String)
-
-            private enum CodingKeys: String, CodingKey {
-                case otherSample, otherFrame, unknownImage, unchecked
-            }
         }
 
         package var row: VideoTable.Row

@@ -22,8 +22,6 @@ package struct ReferenceWindow: Sendable, Hashable, Codable {
         package var width: Int
         package var height: Int
 
-        private enum CodingKeys: String, CodingKey { case width, height }
-
         package init(width: Int, height: Int) {
             self.width = width
             self.height = height
@@ -37,8 +35,6 @@ package struct ReferenceWindow: Sendable, Hashable, Codable {
     /// The user's crop, which is applied first.
     package let crop: FrameCrop?
     package let fit: Fit
-
-    private enum CodingKeys: String, CodingKey { case crop, fit }
 
     package init(crop: FrameCrop?, fit: Fit) {
         self.crop = crop
@@ -94,8 +90,6 @@ package struct WindowMatch: Sendable, Codable {
     /// The nearest windows, in the order of `allCases`.
     package let bestFits: [ReferenceWindow.Fit]
     private let isPlain: Bool
-
-    private enum CodingKeys: String, CodingKey { case distance, bestFits, isPlain }
 
     /// A first frame shows a window up to this distance, a correlation of 0.95.
     private static let largestDistance: Float = 0.32

@@ -21,8 +21,6 @@ package struct StudyServer: Sendable {
     private struct SavedAnswers: Decodable {
         var rater: String
         var answers: [StudyAnswer]
-
-        private enum CodingKeys: String, CodingKey { case rater, answers }
     }
 
     /// - Parameter folder: of the study.

@@ -8,8 +8,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
         var model: String?
         /// The variant's level in each factor, by factor name.
         var levels: [String: String]
-
-        private enum CodingKeys: String, CodingKey { case title, model, levels }
     }
 
     /// The id of the variant that the user has named as the baseline.
@@ -23,8 +21,6 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
     /// The factors of each variant, or nil if an earlier version has not recorded them for all.
     var variants: [VariantFactors]?
 
-    private enum CodingKeys: String, CodingKey { case baseline, margins, allowed, sampleGroups, variants }
-
     /// The parts of a stored plan that matter here. Plans of all versions have this shape.
     private struct StoredPlan: Decodable {
         struct StoredVariant: Decodable {
@@ -33,25 +29,17 @@ package struct AnalysisSettings: Sendable, Hashable, Codable {
             var model: String?
             var settings: [VariantSetting]?
             var isBaseline: Bool?
-
-            private enum CodingKeys: String, CodingKey { case id, title, model, settings, isBaseline }
         }
 
         struct ReportSettings: Decodable {
             var margins: String?
             var allowed: String?
-
-            private enum CodingKeys: String, CodingKey { case margins, allowed }
         }
 
         var variants: [StoredVariant]?
         var reportSettings: ReportSettings?
         var declaredGroups: [String: String]?
         var hasRecordedFactors: Bool?
-
-        private enum CodingKeys: String, CodingKey {
-            case variants, reportSettings, declaredGroups, hasRecordedFactors
-        }
     }
 
     /// - Parameter text: the JSON of a plan.

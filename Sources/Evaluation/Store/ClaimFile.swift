@@ -21,8 +21,6 @@ final class ClaimFile: Sendable {
         /// SHA-256 of the files that are being decoded.
         var reading: Set<String> = []
         var code: String?
-
-        private enum CodingKeys: String, CodingKey { case process, videos, reading, code }
     }
 
     /// This process's open file, with the index and the contents of its record.

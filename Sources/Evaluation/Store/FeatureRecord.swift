@@ -55,10 +55,6 @@ package struct ExtractorRecord: Sendable, Hashable, Codable {
     /// Precision of the matrix products, and other settings that change the last digits.
     package var arithmetic: String
 
-    private enum CodingKeys: String, CodingKey {
-        case hash, name, version, weightsName, weightsHash, provenance, arithmetic
-    }
-
     package init(
         hash: String, name: String, version: Int, weightsName: String, weightsHash: String,
         provenance: String, arithmetic: String

@@ -81,10 +81,6 @@ package struct TestSetRecord: Sendable, Hashable, Codable {
     package var height: Int
     package var framesPerSecond: Double
 
-    private enum CodingKeys: String, CodingKey {
-        case name, version, hash, title, frames, width, height, framesPerSecond
-    }
-
     package init(
         name: String, version: String, hash: String, title: String, frames: Int, width: Int, height: Int,
         framesPerSecond: Double
@@ -106,8 +102,6 @@ package struct EngineRecord: Sendable, Hashable, Codable {
     package var code: String
     /// `portable`, `avx2` or `avx512`; combined, such as `avx2+avx512`, if a score uses features from both.
     package var kernels: String
-
-    private enum CodingKeys: String, CodingKey { case code, kernels }
 
     package init(code: String, kernels: String) { (self.code, self.kernels) = (code, kernels) }
 }

@@ -9,8 +9,6 @@ package struct StudyAnswer: Sendable, Codable, Hashable {
     package var choices: [String: [Int]]
     package var seconds: Double
 
-    private enum CodingKeys: String, CodingKey { case task, choices, seconds }
-
     package init(task: Int, choices: [String: [Int]], seconds: Double) {
         self.task = task
         self.choices = choices

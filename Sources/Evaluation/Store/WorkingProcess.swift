@@ -11,8 +11,6 @@ package struct WorkingProcess: Sendable, Hashable, Codable {
     /// Process id.
     package var number: Int32
 
-    private enum CodingKeys: String, CodingKey { case host, boot, space, number }
-
     static var current: WorkingProcess {
         let boot = try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)
         let space = try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/ns/pid")

@@ -17,8 +17,6 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         /// The folder that the run wrote its report to, in the same form as `store`.
         package var home: String
 
-        private enum CodingKeys: String, CodingKey { case store, run, home }
-
         package init(store: String, run: Int64, home: String) {
             self.store = store
             self.run = run
@@ -57,8 +55,6 @@ package struct BlindStudy: Sendable, Codable, Equatable {
         package var check: Int?
         /// The index of the earlier page that this one repeats, if any.
         package var repeats: Int?
-
-        private enum CodingKeys: String, CodingKey { case clips, check, repeats }
 
         package init(clips: [Int], check: Int? = nil, repeats: Int? = nil) {
             self.clips = clips
@@ -123,8 +119,6 @@ package struct StudyWords: Sendable, Codable, Equatable {
         /// A sentence that explains the question.
         package var explanation: String?
 
-        private enum CodingKeys: String, CodingKey { case id, text, explanation }
-
         package init(id: String, text: String, explanation: String?) {
             self.id = id
             self.text = text
@@ -135,8 +129,6 @@ package struct StudyWords: Sendable, Codable, Equatable {
     package var questions: [Question]
     /// The other texts of the pages, by their keys in the file.
     package var texts: [String: String]
-
-    private enum CodingKeys: String, CodingKey { case questions, texts }
 
     package init(questions: [Question], texts: [String: String]) {
         self.questions = questions

@@ -52,8 +52,6 @@ package struct DatasetFetcher {
         var verification: FetchedArchive.Verification
         /// The sizes of the unpacked files, by their paths below the folder.
         var files: [String: Int]
-
-        private enum CodingKeys: String, CodingKey { case sha256, verification, files }
     }
 
     private let folder: String

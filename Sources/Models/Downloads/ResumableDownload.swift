@@ -24,8 +24,6 @@ final class ResumableDownload {
         let validator: String?
         /// Size of the whole file.
         var size: Int?
-
-        private enum CodingKeys: String, CodingKey { case url, validator, size }
     }
 
     private let source: Source

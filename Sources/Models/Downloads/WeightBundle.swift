@@ -16,18 +16,12 @@ struct WeightManifest: Codable, Equatable {
         var citation: String
         /// The file's repository, commit and ETag, if it came from the hub's cache.
         var hub: Hub?
-
-        private enum CodingKeys: String, CodingKey {
-            case id, path, size, sha256, source, licence, citation, hub
-        }
     }
 
     struct Hub: Codable, Equatable {
         var file: HubFile
         var commit: String
         var etag: String
-
-        private enum CodingKeys: String, CodingKey { case file, commit, etag }
     }
 
     static let fileName = "manifest.json"
@@ -38,8 +32,6 @@ struct WeightManifest: Codable, Equatable {
     var format = Self.format
     var version = Self.version
     var files: [Entry]
-
-    private enum CodingKeys: String, CodingKey { case format, version, files }
 
     func text() throws -> String {
         try CanonicalJSON.text(self, .readableSnakeCase) + "\n"

@@ -193,8 +193,6 @@ struct DownloadReceipt: Codable, Equatable {
     var size: Int
     var source: String
 
-    private enum CodingKeys: String, CodingKey { case sha256, size, source }
-
     private static func path(_ file: OfficialFile, in cache: URL) -> String {
         cache.appendingPathComponent(".receipts/\(file.id).json").path
     }

@@ -16,8 +16,6 @@ package struct DeliveredVideo: Sendable {
         /// nil in receipts of earlier versions.
         var usage: WorkerUsage?
 
-        private enum CodingKeys: String, CodingKey { case name, framesPerSecond, times, usage }
-
         init(of source: String, framesPerSecond: Double?, times: GenerationTimes, usage: WorkerUsage) {
             let ending = (source as NSString).pathExtension
             name = ending.isEmpty ? "video" : "video.\(ending)"
@@ -104,8 +102,6 @@ package struct GenerationTimes: Sendable, Codable {
     package var loading: Double
     /// nil if it cannot be told apart from loading, which then includes it.
     package var generating: Double?
-
-    private enum CodingKeys: String, CodingKey { case waiting, loading, generating }
 
     package init(waiting: Double, loading: Double, generating: Double?) {
         self.waiting = waiting

@@ -39,10 +39,6 @@ extension ExternalGenerator {
         var seed31: UInt64
         var options: [String: OptionValue]
         var output: String
-
-        private enum CodingKeys: String, CodingKey {
-            case image, prompt, negativePrompt, seed, seed31, options, output
-        }
     }
 
     /// The frame rate of frames for which a model states none.

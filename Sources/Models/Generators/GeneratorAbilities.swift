@@ -120,8 +120,6 @@ package struct GenerationCost: Sendable, Hashable {
         /// Number of repetitions, such as denoising steps or decoded frames.
         package var repetitions: Int
 
-        private enum CodingKeys: String, CodingKey { case operations, repetitions }
-
         package init(operations: Double, repetitions: Int) {
             (self.operations, self.repetitions) = (operations, repetitions)
         }

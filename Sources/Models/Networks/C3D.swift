@@ -17,8 +17,6 @@ package struct C3DConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Width of the two hidden layers of the classifier.
     @ConfigKey("hidden_width") package var hiddenWidth = 4096
 
-    private enum CodingKeys: String, CodingKey { case classes, frames, imageSize, stageWidths, hiddenWidth }
-
     package init() {}
 
     /// Extents of the last pool: four halvings in time, five in space, of which the last rounds up.

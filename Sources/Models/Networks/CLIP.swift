@@ -19,11 +19,6 @@ package struct CLIPConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("transformer_heads") package var textHeads = 8
     @ConfigKey("transformer_layers") package var textLayers = 12
 
-    private enum CodingKeys: String, CodingKey {
-        case network, embeddingWidth, imageResolution, visionLayers, visionWidth, visionPatchSize,
-            contextLength, vocabularySize, textWidth, textHeads, textLayers
-    }
-
     package init() {}
 
     /// The small model for 64×64 video that the demo uses.

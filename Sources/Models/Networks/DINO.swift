@@ -14,8 +14,6 @@ package struct DINOConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// The value that the factors of LayerScale had before training; nil for a network without them.
     @ConfigKey("init_values") package var layerScale: Double? = nil
 
-    private enum CodingKeys: String, CodingKey { case imageSize, patchSize, width, depth, heads, layerScale }
-
     package init() {}
 
     /// The small model for 64×64 video that the demo uses.

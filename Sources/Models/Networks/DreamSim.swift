@@ -13,8 +13,6 @@ package struct DreamSimConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Adapters to merge. The published archive brings its own; nil for weights that are merged already.
     @ConfigKey("adapters") package var adapters: LowRankAdapters? = nil
 
-    private enum CodingKeys: String, CodingKey { case backbone, projectionWidth, adapters }
-
     package init() {}
 
     /// The small ensemble that the demo uses.
@@ -56,8 +54,6 @@ package struct LowRankAdapters: Codable, Sendable, Hashable {
         var use_dora: Bool?
         var alpha_pattern: [String: Double]?
         var rank_pattern: [String: Int]?
-
-        private enum CodingKeys: String, CodingKey { case use_rslora, use_dora, alpha_pattern, rank_pattern }
 
         var unsupported: [String] {
             [

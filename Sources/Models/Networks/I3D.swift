@@ -23,10 +23,6 @@ package struct I3DConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Window of the last average pool: frames, height, width.
     @ConfigKey("pool_size") package var poolSize = [2, 7, 7]
 
-    private enum CodingKeys: String, CodingKey {
-        case batchNormEpsilon, feature, classes, widthMultiplier, poolSize
-    }
-
     package init() {}
 
     /// The network of the original TensorFlow graph, which StyleGAN-V's port follows.

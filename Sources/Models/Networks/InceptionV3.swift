@@ -13,8 +13,6 @@ package struct InceptionV3Config: Codable, Hashable, Sendable, NetworkConfig {
     /// Height and width that images are resized to.
     @ConfigKey("image_size") package var imageSize = 299
 
-    private enum CodingKeys: String, CodingKey { case classes, batchNormEpsilon, widthMultiplier, imageSize }
-
     package init() {}
 
     /// A channel count of the published network under the width multiplier.

@@ -11,8 +11,6 @@ package struct MUSIQConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("num_heads") package var heads = 6
     @ConfigKey("num_layers") package var depth = 14
 
-    private enum CodingKeys: String, CodingKey { case width, mlpWidth, heads, depth }
-
     package init() {}
 
     /// The small model that the demo uses.

@@ -155,7 +155,5 @@ package struct NetworkInput: Sendable, Hashable, Codable {
     /// Axes and type of the values, such as `B×3×224×224, floating-point`.
     package let layout: String
 
-    private enum CodingKeys: String, CodingKey { case name, layout }
-
     package init(_ name: String, _ layout: String) { (self.name, self.layout) = (name, layout) }
 }

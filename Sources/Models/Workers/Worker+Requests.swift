@@ -28,11 +28,6 @@ extension Worker {
         /// The files, variables and options that the process has read.
         var used: WorkerUsage?
 
-        private enum CodingKeys: String, CodingKey {
-            case id, progress, log, error, exception, location, video, copiedFrom, fps, value, parts, loaded,
-                used
-        }
-
         var announcesLoaded: Bool { loaded == .flag(true) && id == nil && video == nil && value == nil }
 
         /// Whether it ends a request. An answer may have no field of its own, so it is recognised by not being anything else.

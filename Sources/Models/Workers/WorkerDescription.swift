@@ -65,8 +65,6 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
         var name: String
         /// The flag that switches the component. Its default is the full model's value.
         var option: String
-
-        private enum CodingKeys: String, CodingKey { case name, option }
     }
 
     package var `protocol`: Int
@@ -135,13 +133,6 @@ package struct WorkerDescription: Sendable, Hashable, Codable {
     package var pictures: Int?
     /// The metric family of a judge: `realism`, `input_image`, `motion` or `text`.
     package var family: String?
-
-    private enum CodingKeys: String, CodingKey {
-        case `protocol`, name, version, weights, options, remoteFiles, storedRemoteFiles, weightsOptions,
-            seesReads, files, variables, ignoredVariables, likelyVariables, modules, laterModules, locations,
-            warnings, batch, restart, frames, width, height, fps, guessedFps, frameStride, imageFit,
-            valueRange, ignores, components, range, direction, unit, needs, pictures, family
-    }
 
     static let current = 1
 }

@@ -20,10 +20,6 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
         var passed: [String]
         /// The names of the environment variables that the user's code has read; nil from the `serve` of earlier versions.
         var variables: [String]?
-
-        private enum CodingKeys: String, CodingKey {
-            case fresh, written, optional, listed, dated, branches, passed, variables
-        }
     }
 
     /// The details, or nil from the `serve` of earlier versions.
@@ -40,10 +36,6 @@ package struct WorkerUsage: Sendable, Hashable, Codable {
     var options: [String] = []
     /// The hashes of the variables that count, by their recorded names. They are added here, so that a delivered video keeps them.
     var variableHashes: [String: String]?
-
-    private enum CodingKeys: String, CodingKey {
-        case reads, files, modules, locations, packages, options, variableHashes
-    }
 
     /// The entry of `options` that means all of them, because the program has copied them or iterated over them.
     static let allOptions = "*"

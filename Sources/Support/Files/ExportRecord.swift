@@ -21,8 +21,6 @@ package struct ExportRecord {
         var path: String?
         var subject: String?
         var isResults: Bool?
-
-        private enum CodingKeys: String, CodingKey { case path, subject, isResults }
     }
 
     /// The recorded files and folders, relative to the record's folder.

@@ -8,8 +8,6 @@ package struct ImageFacts: Sendable, Codable {
     /// nil for an opaque image.
     package let transparency: FileTrait?
 
-    private enum CodingKeys: String, CodingKey { case width, height, transparency }
-
     /// Decodes each state of a file once, without converting its pixels.
     package static func of(_ path: String) throws -> ImageFacts {
         try FileDigests.current.fact("image", about: path) { try ImageFacts(decoding: path) }

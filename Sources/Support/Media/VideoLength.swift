@@ -29,8 +29,6 @@ package struct VideoExtent: Sendable, Codable {
     /// From the start of the file to the end of the last frame; nil for arrays and folders of frames.
     package let seconds: Double?
 
-    private enum CodingKeys: String, CodingKey { case frames, seconds }
-
     /// - Throws: `MediaError`.
     package static func of(_ path: String) throws -> VideoExtent {
         let file = MediaPath(path).file

@@ -189,8 +189,6 @@ public struct FrameRate: Sendable, Hashable, Codable {
     public let numerator: Int
     public let denominator: Int
 
-    private enum CodingKeys: String, CodingKey { case numerator, denominator }
-
     /// - Precondition: both numbers are positive and fit into 32 bits.
     package init(_ numerator: Int, _ denominator: Int = 1) {
         precondition(

@@ -7,10 +7,6 @@ package struct Ablation: Sendable, Hashable, Codable {
     /// The names of further components that are off; nil for none.
     private var others: [String]?
 
-    private enum CodingKeys: String, CodingKey {
-        case frameInit, temporalConditioning, spatialConditioning, others
-    }
-
     package init(
         frameInit: Bool = true, temporalConditioning: Bool = true, spatialConditioning: Bool = true
     ) {
@@ -105,8 +101,6 @@ package struct GridPoint: Sendable, Codable, Hashable {
     package var steps: Int?
     /// Stop frequency D₀ of the filter in space and time.
     package var stopFrequency: Double?
-
-    private enum CodingKeys: String, CodingKey { case steps, stopFrequency }
 
     package init(steps: Int?, stopFrequency: Double?) {
         self.steps = steps

@@ -116,8 +116,6 @@ public struct ValueRange: Sendable, Codable, Hashable {
     public var lower: Double?
     public var upper: Double?
 
-    private enum CodingKeys: String, CodingKey { case lower, upper }
-
     /// Infinite ends become open ones.
     package init(lower: Double?, upper: Double?) {
         self.lower = lower.flatMap { $0.isFinite ? $0 : nil }
@@ -150,8 +148,6 @@ package struct Unavailability: Sendable, Codable, Hashable {
 
     /// Whether a file is there but of no use, so that a plain `i2vbench weights fetch` would change nothing.
     package var needsAnotherFile: Bool { cause == .otherWeights || cause == .unloadable }
-
-    private enum CodingKeys: String, CodingKey { case reason, remedy, cause }
 
     package init(reason: String, remedy: String) {
         self.reason = reason

@@ -5,8 +5,6 @@ package struct RecordedCommand: Sendable, Hashable, Codable {
         package var flag: String
         package var values: [String]
 
-        private enum CodingKeys: String, CodingKey { case flag, values }
-
         package init(_ flag: String, _ values: [String] = []) {
             self.flag = flag
             self.values = values
@@ -23,8 +21,6 @@ package struct RecordedCommand: Sendable, Hashable, Codable {
     package var name: String
     package var operands: [String]
     package var options: [Option]
-
-    private enum CodingKeys: String, CodingKey { case name, operands, options }
 
     package init(_ name: String, _ operands: [String], options: [Option] = []) {
         self.name = name

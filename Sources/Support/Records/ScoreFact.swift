@@ -56,15 +56,6 @@ package struct ScoreFact: Sendable, Hashable, Codable {
         case otherReferenceSize(isOtherShape: Bool)
         case otherReferenceLength, otherReferenceRate
 
-        private enum CodingKeys: String, CodingKey {
-            case alteredDataset, subset, condition, toyNetworks, standIn, emptyAblation, wrongStart,
-                assumedRate, unseenFrames, assumedStride,
-                assumedCut, shortReferences, otherStride, otherWindow, otherInputFrame, pairedByTime,
-                pairedByIndex, croppedReferences, separateReferences, unusedReferences, otherReferenceSize,
-                otherReferenceLength, otherReferenceRate, withoutPrompts, filesWithoutRow, missedInputs,
-                frameOptions, otherArrays
-        }
-
         package static let differentClips = Kind.condition("the variants have different reference clips")
     }
 
@@ -75,8 +66,6 @@ package struct ScoreFact: Sendable, Hashable, Codable {
     package var metrics: [String]?
     /// The text of its `Note`, which adds examples and advice that the readers of a table do not need.
     package var note: String?
-
-    private enum CodingKeys: String, CodingKey { case kind, variants, metrics, note }
 
     package init(_ kind: Kind, variants: [String] = [], metrics: [String]? = nil, note: String? = nil) {
         self.kind = kind

@@ -14,8 +14,6 @@ package struct VideoInputs: Sendable, Hashable, Codable {
     /// Identifies the frames of the reference video that paired metrics compare with.
     package var clip: String?
 
-    private enum CodingKeys: String, CodingKey { case prompt, image, objects, scene, labels, movement, clip }
-
     package init() {}
 
     /// The inputs that a sample has for all its videos, apart from a reference video.
@@ -170,8 +168,6 @@ package struct WatchedFile: Sendable, Hashable, Codable {
     /// Full path.
     package var path: String
     package var sha256: String
-
-    private enum CodingKeys: String, CodingKey { case path, sha256 }
 
     package init(path: String, sha256: String) {
         self.path = path

@@ -13,8 +13,6 @@ package struct SemanticLabels: Sendable, Hashable, Codable {
     /// A class of Kinetics-400, such as `riding a bike`.
     package var action: String?
 
-    private enum CodingKeys: String, CodingKey { case color, coloredObject, relationship, style, action }
-
     package init(
         color: String? = nil, relationship: String? = nil, style: String? = nil, action: String? = nil
     ) {

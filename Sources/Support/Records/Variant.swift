@@ -60,12 +60,6 @@ public struct Variant: Sendable, Codable, Hashable {
     /// The arithmetic of its videos, if it is a small model in a plan with full-size ones. It is nil for the plan's arithmetic.
     package var arithmetic: String?
 
-    private enum CodingKeys: String, CodingKey {
-        case id, title, generator, toggles, seeds, weights, gridPoint, protocols, isReal, contents, folder,
-            settings, model, isControl, isBaseline, isGuessedBaseline, isDefault, isSmallModel, isIncomplete,
-            arithmetic
-    }
-
     /// Videos in their original size, length and frame rate.
     package static let nativeProtocol = "native"
 
@@ -138,8 +132,6 @@ extension Variant {
         struct Identity: Encodable {
             var arithmetic: String
             var generator: GeneratorIdentity?
-
-            private enum CodingKeys: String, CodingKey { case arithmetic, generator }
         }
         return try CanonicalJSON.text(Identity(arithmetic: arithmetic, generator: generator))
     }
@@ -167,8 +159,6 @@ package struct GeneratorIdentity: Sendable, Codable, Hashable {
     /// All sampler and model settings, as text.
     package var settings: [String: String]
     package var weights: [WeightIdentity]
-
-    private enum CodingKeys: String, CodingKey { case id, version, settings, weights }
 
     package init(id: String, version: Int, settings: [String: String], weights: [WeightIdentity]) {
         self.id = id

@@ -41,10 +41,6 @@ package struct VariantSetting: Sendable, Hashable, Codable {
         /// The SHA-256 of the command's own file for each part that differs from that file only in its precision.
         package var equivalentParts: [String: String]?
 
-        private enum CodingKeys: String, CodingKey {
-            case training, name, sha256, otherParts, finalStep, equivalentParts
-        }
-
         package init(training: String, name: String, sha256: String, otherParts: [String]) {
             self.training = training
             self.name = name
@@ -66,10 +62,6 @@ package struct VariantSetting: Sendable, Hashable, Codable {
     package var checkpoint: Checkpoint?
     /// For a lone U-Net, the parts of which neither its training nor the user says anything, by their folders in a diffusers model.
     package var guessedParts: [String]?
-
-    private enum CodingKeys: String, CodingKey {
-        case name, value, origin, level, kind, checkpoint, guessedParts
-    }
 
     package init(_ name: String, _ value: String, origin: Origin? = nil, level: String? = nil) {
         self.name = name

@@ -26,8 +26,6 @@ package struct WeightIdentity: Sendable, Codable, Hashable {
     /// SHA-256 of the file's bytes, or of the rule and salt of synthetic weights.
     package var sha256: String
 
-    private enum CodingKeys: String, CodingKey { case provenance, name, sha256 }
-
     package init(provenance: Provenance, name: String, sha256: String) {
         self.provenance = provenance
         self.name = name
@@ -43,8 +41,6 @@ package struct NetworkWeights: Sendable, Codable, Hashable {
     package var weights: WeightIdentity
     /// The network's own arithmetic, such as `int16` or `tf32-cuda`. It is nil if the network computes like the rest of its run.
     package var arithmetic: String?
-
-    private enum CodingKeys: String, CodingKey { case extractor, version, weights, arithmetic }
 
     package init(extractor: String, version: Int, weights: WeightIdentity) {
         self.extractor = extractor

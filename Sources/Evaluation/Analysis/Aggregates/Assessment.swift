@@ -63,12 +63,6 @@ package struct Assessment: Sendable, Codable, Equatable {
     private var pageVerdict: Verdict?
     private var pageMargin: Double?
 
-    private enum CodingKeys: String, CodingKey {
-        case mean, baselineMean, difference, interval, count, samples, method, pValue, adjustedPValue, tests,
-            direction, margin, notTested, verdict, isDecided, kernel, differences, jointInterval,
-            standardErrors, isIdentical, pageVerdict, pageMargin
-    }
-
     package var isTested: Bool { notTested == nil && adjustedPValue != nil }
 
     /// Whether a difference was shown, however small.

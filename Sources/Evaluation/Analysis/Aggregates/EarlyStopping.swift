@@ -9,8 +9,6 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
         package var variant: String
         package var samples: Int
         package var videos: Int
-
-        private enum CodingKeys: String, CodingKey { case variant, samples, videos }
     }
 
     /// One comparison of the rule in one of its metrics.
@@ -29,10 +27,6 @@ package struct EarlyStopping: Sendable, Codable, Equatable {
     package let decisions: [Decision]
     /// The number of decisions that are still open.
     package let undecided: Int
-
-    private enum CodingKeys: String, CodingKey {
-        case totalSamples, totalVideos, usedVideos, variants, decisions, undecided
-    }
 
     /// Returns nil for a run without a stopping rule.
     package init?(_ report: Report) {

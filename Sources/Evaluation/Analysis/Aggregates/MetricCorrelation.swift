@@ -11,8 +11,6 @@ package struct MetricCorrelation: Sendable, Codable, Equatable {
     package var spearman: Double?
     package var videos: Int
 
-    private enum CodingKeys: String, CodingKey { case metric, other, pearson, spearman, videos }
-
     package static let fewestVideos = 4
 
     /// All pairs of metrics with enough common videos.

@@ -34,8 +34,6 @@ public struct RankedVariants: Sendable, Codable, Equatable {
     /// their block, and none is ranked.
     package private(set) var blocks: [[String]]?
 
-    private enum CodingKeys: String, CodingKey { case ranked, apart, pooled, blocks }
-
     package init(_ content: ReportContent) {
         // If several protocol groups are equally large, only the variants in all of them are ranked, and at least two are
         // needed.

@@ -26,8 +26,6 @@ package struct Shortfall: Sendable, Codable, Hashable {
     /// The kinds of the confounds.
     var causes: [ConditionDifference.Kind]?
 
-    private enum CodingKeys: String, CodingKey { case reason, samples, needed, countsGroups, causes }
-
     /// Distribution metrics count samples, not frames or seeds: the frames and seeds of a sample share its first frame.
     package static let fewestSamplesOfSets: Int = StatisticsWarning.fewVectors
 

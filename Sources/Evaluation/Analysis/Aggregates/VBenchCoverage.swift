@@ -6,8 +6,6 @@ package struct VBenchCoverage: Sendable {
         package var found: Int
         package var expected: Int
 
-        private enum CodingKeys: String, CodingKey { case found, expected }
-
         var text: String { "\(found)/\(expected)" }
     }
 

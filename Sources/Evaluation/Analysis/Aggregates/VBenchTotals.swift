@@ -56,8 +56,6 @@ package struct VBenchTotals: Sendable, Codable, Equatable {
     package struct Value: Sendable, Codable, Equatable {
         package var value: Double
         package var interval: Interval?
-
-        private enum CodingKeys: String, CodingKey { case value, interval }
     }
 
     /// Id of the variant.
@@ -184,8 +182,6 @@ extension VBenchTotals {
         package var upper: Double
         package var share: Double
         package var adds: Double?
-
-        private enum CodingKeys: String, CodingKey { case metric, score, lower, upper, share, adds }
     }
 
     /// The dimensions that a total is made from.

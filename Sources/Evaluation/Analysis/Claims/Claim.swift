@@ -28,8 +28,6 @@ package struct Claim: Sendable, Codable, Hashable {
         package var pValue: Double
         package var margin: Double?
 
-        private enum CodingKeys: String, CodingKey { case method, mean, baselineMean, pValue, margin }
-
         package init(
             method: String, mean: Double, baselineMean: Double, pValue: Double, margin: Double? = nil
         ) {
@@ -57,10 +55,6 @@ package struct Claim: Sendable, Codable, Hashable {
     package var text: String?
     /// The number of the finding that states it, from 1; nil if only a mark does.
     package var finding: Int?
-
-    private enum CodingKeys: String, CodingKey {
-        case kind, metrics, variants, baselines, category, samples, test, bound, samplesNeeded, text, finding
-    }
 
     package init(
         kind: Kind, metrics: [String] = [], variants: [String], baselines: [String] = [],

@@ -14,10 +14,6 @@ package struct KernelTest: Sendable, Codable, Equatable {
     package var samples: Int
     package var statistic: SampleScores.Statistic? = .kernelDistance
 
-    private enum CodingKeys: String, CodingKey {
-        case difference, interval, baseline, pValue, samples, statistic
-    }
-
     /// Runs a permutation test on the groups of samples. Returns nil unless both models have scores.
     init?(_ model: SampleScores?, against other: SampleScores?, _ method: Assessment.Method) {
         guard let model, let other else { return nil }

@@ -6,8 +6,6 @@ package struct PairedExtremes: Sendable, Equatable {
         package var sample: String
         /// The unscaled difference, averaged over the sample's seeds.
         package var difference: Double
-
-        private enum CodingKeys: String, CodingKey { case sample, difference }
     }
 
     /// The largest differences in either direction, the largest first. Ties are excluded.

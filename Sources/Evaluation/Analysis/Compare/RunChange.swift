@@ -12,8 +12,6 @@ package struct RunChange: Sendable, Hashable, Encodable {
     /// Whether the change only adds something, and keeps everything that the earlier run had.
     package var isAddition: Bool
 
-    private enum CodingKeys: String, CodingKey { case kind, text, isAddition }
-
     package init(_ kind: Kind, _ text: String, isAddition: Bool = false) {
         self.kind = kind
         self.text = text

@@ -37,8 +37,6 @@ package final class RunComparison: Sendable {
     package struct Gap: Sendable, Codable, Equatable {
         package var metric: String
         package var reason: String
-
-        private enum CodingKeys: String, CodingKey { case metric, reason }
     }
 
     package let run: Report

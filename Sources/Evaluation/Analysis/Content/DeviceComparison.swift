@@ -12,8 +12,6 @@ package struct DeviceComparison: Sendable, Hashable, Codable {
     /// The difference relative to the size of the CPU's values, or nil if the user has skipped the comparison.
     package var difference: Double?
 
-    private enum CodingKeys: String, CodingKey { case network, weights, device, arithmetic, difference }
-
     package init(network: String, weights: String?, device: String, arithmetic: String, difference: Double?) {
         self.network = network
         self.weights = weights

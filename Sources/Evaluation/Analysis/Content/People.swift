@@ -65,8 +65,6 @@ extension ReportContent {
             public var interval: Interval?
             public var videos: Int
 
-            private enum CodingKeys: String, CodingKey { case metric, category, value, interval, videos }
-
             package init(metric: String, category: String?, value: Double, interval: Interval?, videos: Int) {
                 self.metric = metric
                 self.category = category
@@ -86,10 +84,6 @@ extension ReportContent {
             public var agreementInterval: Interval?
             public var needs: [Need]
             public var correlations: [Correlation]
-
-            private enum CodingKeys: String, CodingKey {
-                case id, text, results, agreement, agreementInterval, needs, correlations
-            }
 
             package init(
                 id: String, text: String, results: [Result], agreement: Double?,
@@ -111,8 +105,6 @@ extension ReportContent {
             public var rater: String
             public var reason: String
 
-            private enum CodingKeys: String, CodingKey { case rater, reason }
-
             package init(rater: String, reason: String) {
                 self.rater = rater
                 self.reason = reason
@@ -129,10 +121,6 @@ extension ReportContent {
         public var excluded: [Exclusion]
         /// The rule by which raters are excluded, in words.
         public var rule: String
-
-        private enum CodingKeys: String, CodingKey {
-            case form, raters, answers, samples, questions, excluded, rule
-        }
 
         package init(
             form: Form, raters: Int, answers: Int, samples: Int, questions: [Question], excluded: [Exclusion],

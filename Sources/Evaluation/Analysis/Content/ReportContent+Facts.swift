@@ -57,8 +57,6 @@ extension ReportContent {
         public var name: String
         public var samples: Int
 
-        private enum CodingKeys: String, CodingKey { case name, samples }
-
         package init(name: String, samples: Int) {
             self.name = name
             self.samples = samples
@@ -69,8 +67,6 @@ extension ReportContent {
     public struct Setting: Sendable, Codable, Equatable {
         public var name: String
         public var value: String
-
-        private enum CodingKeys: String, CodingKey { case name, value }
 
         /// The form of generated videos. `report.json` has these names, so they stay.
         package enum Form: String { case frames, size, rate = "frames per second" }
@@ -95,8 +91,6 @@ extension ReportContent {
             /// Folders (ending in `/`) or names, the first few.
             public var places: [String]
 
-            private enum CodingKeys: String, CodingKey { case reason, count, places }
-
             package init(reason: String, count: Int, places: [String]) {
                 self.reason = reason
                 self.count = count
@@ -115,10 +109,6 @@ extension ReportContent {
         public var leftOut: [LeftOut]
         /// Notes on what was assumed about the files, and on anything else that a reader must know about them.
         public var notes: [String]
-
-        private enum CodingKeys: String, CodingKey {
-            case subject, isReference, summary, seen, used, leftOut, notes
-        }
 
         package init(
             subject: String, isReference: Bool = false, summary: String, seen: Int, used: Int,
@@ -178,8 +168,6 @@ extension ReportContent {
         /// A description of the picture's columns and rows.
         public var caption: String
 
-        private enum CodingKeys: String, CodingKey { case path, title, caption }
-
         package init(path: String, title: String, caption: String) {
             self.path = path
             self.title = title
@@ -227,10 +215,6 @@ extension ReportContent {
         public var values: [Double]
         /// The origin of the weights behind it; nil if there are none.
         public var weights: Records.Provenance?
-
-        private enum CodingKeys: String, CodingKey {
-            case video, id, title, axisTitle, firstFrame, values, weights
-        }
 
         package init(
             video: VideoKey, id: String, title: String, axisTitle: String = "Cosine similarity",
@@ -334,8 +318,6 @@ extension ReportContent {
         /// File, repository or salt.
         public var name: String
         public var sha256: String
-
-        private enum CodingKeys: String, CodingKey { case component, weightClass, name, sha256 }
 
         package init(component: String, weightClass: Records.Provenance, name: String, sha256: String) {
             self.component = component

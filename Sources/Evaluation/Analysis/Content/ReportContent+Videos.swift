@@ -50,8 +50,6 @@ extension ReportContent {
         package var width: Int
         package var height: Int
 
-        private enum CodingKeys: String, CodingKey { case video, area, width, height }
-
         package init(video: VideoKey, area: String, width: Int, height: Int) {
             self.video = video
             self.area = area

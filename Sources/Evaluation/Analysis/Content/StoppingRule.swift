@@ -9,8 +9,6 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     package struct Pair: Sendable, Hashable, Codable {
         package var variant: String
         package var baseline: String
-
-        private enum CodingKeys: String, CodingKey { case variant, baseline }
     }
 
     /// Ids of the metrics that have to be decided.
@@ -25,8 +23,6 @@ package struct StoppingRule: Sendable, Hashable, Codable {
     /// Whether a difference is decided only once its interval lies beyond the margin. Rules of earlier versions have nil: they
     /// stopped as soon as it excluded zero.
     package var clearsMargin: Bool?
-
-    private enum CodingKeys: String, CodingKey { case metrics, pairs, seed, order, clearsMargin }
 
     /// The numbers of samples after which the comparisons are tested.
     package var sampleCounts: [Int] { SequentialTest.sampleCounts(upTo: order.count) }

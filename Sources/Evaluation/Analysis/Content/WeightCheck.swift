@@ -19,8 +19,6 @@ package struct WeightCheck: Sendable, Codable, Hashable {
         package var foundText: String
         package var isAsExpected: Bool
 
-        private enum CodingKeys: String, CodingKey { case name, expected, found, foundText, isAsExpected }
-
         package init(name: String, expected: String, found: Double?, foundText: String, isAsExpected: Bool) {
             self.name = name
             self.expected = expected
@@ -44,10 +42,6 @@ package struct WeightCheck: Sendable, Codable, Hashable {
     package var values: [Value] = []
     /// Why there are no values.
     package var reason: String?
-
-    private enum CodingKeys: String, CodingKey {
-        case id, network, source, hasPassedBefore, weights, device, precision, verdict, values, reason
-    }
 
     package init(
         id: String, network: String, source: String, hasPassedBefore: Bool, weights: [String], device: String,

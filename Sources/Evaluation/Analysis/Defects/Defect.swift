@@ -75,8 +75,6 @@ package struct FoundDefect: Sendable, Hashable, Codable {
     package var inspected: Int
     package var remedy: String?
 
-    private enum CodingKeys: String, CodingKey { case kind, variant, title, samples, inspected, remedy }
-
     /// Whether it affects at least half of the videos, which makes all scores of the variant doubtful.
     package var isSevere: Bool { 2 * samples.count >= inspected }
 

@@ -375,16 +375,12 @@ package struct FactorRecord: Sendable, Codable, Equatable {
         package var level: String
         package var number: Double?
         package var variants: [String]
-
-        private enum CodingKeys: String, CodingKey { case level, number, variants }
     }
 
     package var name: String
     package var kind: Factor.Kind
     package var isOrdered: Bool
     package var levels: [Level]
-
-    private enum CodingKeys: String, CodingKey { case name, kind, isOrdered, levels }
 }
 
 extension Design {

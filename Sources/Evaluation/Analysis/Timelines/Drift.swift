@@ -8,16 +8,12 @@ package struct Drift: Sendable, Codable, Equatable {
         /// The confidence interval, or nil for a single sample.
         package var interval: Interval?
         package var videos: Int
-
-        private enum CodingKeys: String, CodingKey { case mean, interval, videos }
     }
 
     package struct Point: Sendable, Codable, Equatable {
         /// The middle of the window.
         package var seconds: Double
         package var value: Estimate
-
-        private enum CodingKeys: String, CodingKey { case seconds, value }
     }
 
     /// Id of the metric, or `motion`.
@@ -32,8 +28,6 @@ package struct Drift: Sendable, Codable, Equatable {
     package var change: Estimate
     /// The mean of each video's absolute change (FramePack, arXiv 2504.12626, equation 7).
     package var contrast: Estimate
-
-    private enum CodingKeys: String, CodingKey { case metric, variant, curve, start, end, change, contrast }
 }
 
 /// Computes the drift of every measure and model from the stored per-frame values.

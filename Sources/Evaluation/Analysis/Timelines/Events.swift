@@ -22,15 +22,11 @@ package struct EventSummary: Sendable, Codable, Equatable {
         var notInspected: Int
         /// Videos with at least one event; nil if none was inspected.
         package var affected: Int?
-
-        private enum CodingKeys: String, CodingKey { case variant, inspected, notInspected, affected }
     }
 
     /// The events, sorted by model, video and frame.
     package private(set) var found: [Row] = []
     package private(set) var counts: [Count] = []
-
-    private enum CodingKeys: String, CodingKey { case found, counts }
 
     /// Returns nil for a report without videos, such as one of imported scores.
     init?(_ content: ReportContent) {

@@ -12,8 +12,6 @@ package struct WorstCase: Sendable, Codable, Equatable {
         package var baselineValue: Double
         /// The difference in standard deviations of the metric over all videos; positive if the video is worse.
         package var deviations: Double
-
-        private enum CodingKeys: String, CodingKey { case metric, baseline, value, baselineValue, deviations }
     }
 
     package var video: ReportContent.VideoKey
@@ -25,8 +23,6 @@ package struct WorstCase: Sendable, Codable, Equatable {
     /// The frame to show beside it: the one before it, or the one before a colour drift began. It is nil for frame 0, which is
     /// shown with the input image.
     package var earlierFrame: Int?
-
-    private enum CodingKeys: String, CodingKey { case video, loss, events, frame, earlierFrame }
 }
 
 /// Finds the videos that lost most against a baseline, and those with events.

@@ -14,8 +14,6 @@ package struct CommonVideo: Sendable, Hashable, Codable {
     /// The frame rate that the model's stride gives, if that is not the video's own.
     package var rate: Double?
 
-    private enum CodingKeys: String, CodingKey { case picture, reduction, rate }
-
     /// Whether metrics need the reduction. A video that has the common format already keeps the keys of its scores.
     var changesFrames: Bool { !reduction.changesNothing || rate != nil }
 }
@@ -147,8 +145,6 @@ extension CommonProtocol {
         var area: FrameCrop.Window
         var frames: Int
         var findings: PictureFindings
-
-        private enum CodingKeys: String, CodingKey { case area, frames, findings }
     }
 
     private mutating func addFinishedVideos(ofVariant index: Int) throws {

@@ -9,8 +9,6 @@ package struct VideoHeader: Sendable, Hashable, Codable {
     /// The frame rate, or nil for arrays and folders of frames.
     var rate: Double?
 
-    private enum CodingKeys: String, CodingKey { case width, height, frames, rate }
-
     package init(width: Int, height: Int, frames: Int? = nil, rate: Double? = nil) {
         self.width = width
         self.height = height

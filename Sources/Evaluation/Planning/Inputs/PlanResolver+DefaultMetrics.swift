@@ -12,8 +12,6 @@ package struct DefaultMetrics: Sendable, Hashable, Codable {
     package var added: [String] = []
     /// The ids of the default metrics that get no value. One note names them all.
     package var leftOut: [String] = []
-
-    private enum CodingKeys: String, CodingKey { case added, leftOut }
 }
 
 /// Chooses the metrics of a plan, and leaves out the optional ones that its inputs cannot support.

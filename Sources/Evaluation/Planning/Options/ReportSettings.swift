@@ -10,8 +10,6 @@ package struct ReportSettings: Sendable, Hashable, Codable {
     /// Whether published results are left out even on the paper's own test sets.
     package var omitsPublished = false
 
-    private enum CodingKeys: String, CodingKey { case margins, allowed, omitsPublished }
-
     package init() {}
 }
 

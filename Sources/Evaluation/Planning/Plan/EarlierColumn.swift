@@ -25,6 +25,4 @@ package struct EarlierColumn: Sendable, Hashable, Codable {
     package var stopping: Stopping?
     /// The origin of each variant's scores, or nil for a variant without any.
     package var origins: [Origin?]?
-
-    private enum CodingKeys: String, CodingKey { case inputs, stopping, origins }
 }

@@ -17,8 +17,6 @@ package struct PlannedReference: Sendable, Hashable, Codable {
     /// Numbers of files found, used and left out.
     package var counts: FileCounts?
 
-    private enum CodingKeys: String, CodingKey { case kind, title, hash, files, paths, counts }
-
     package init(
         kind: Kind, title: String, hash: String, files: [String]? = nil, paths: [String]? = nil,
         counts: FileCounts? = nil

@@ -74,11 +74,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var programs: [PlannedProgram]?
         /// The metrics that were carried over from other commands, by id.
         package var earlierColumns: [String: EarlierColumn]?
-
-        private enum CodingKeys: String, CodingKey {
-            case promptSource, promptIssues, declaredGroups, movementsInPaths, realClips, clipGaps, programs,
-                earlierColumns
-        }
     }
 
     /// The results of planning that are shown to the user and in the report.
@@ -107,12 +102,6 @@ public struct RunPlan: Sendable, Hashable, Codable {
         package var metricsLostToCommon: [String]?
         /// Ids of the distribution metrics that are left out because the run may stop early.
         package var omittedSetMetrics: [String]?
-
-        private enum CodingKeys: String, CodingKey {
-            case prescribed, notes, hasRecordedFactors, wrongStarts, misnamedSamples, pixelStorage, originals,
-                isReferenceRateUnknown, defaultMetrics, omittedMetrics, omittedSetMetrics, squeezingVariants,
-                metricsLostToCommon
-        }
 
         /// The facts that change the meaning of scores.
         package var facts: [ScoreFact] { notes.facts }

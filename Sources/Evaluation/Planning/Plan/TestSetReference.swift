@@ -22,11 +22,6 @@ extension RunPlan {
         /// The categories of `--categories`, for captions. It is nil if all are used.
         package var chosenCategories: [String]?
 
-        private enum CodingKeys: String, CodingKey {
-            case id, version, title, hash, settings, reading, ablationNote, omits, clipStride, dataName,
-                chosenCategories
-        }
-
         /// Whether the samples come from a manifest or folder of the user.
         package var areUserFiles: Bool { TestSetDefinition.idsOfUserFiles.contains(id) }
     }

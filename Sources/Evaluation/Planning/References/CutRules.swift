@@ -37,11 +37,6 @@ package struct CutRules: Sendable, Hashable, Codable {
         var frames: Int?
         var format: VideoHeader?
 
-        private enum CodingKeys: String, CodingKey {
-            case stride, strideOrigin, acceptsCutVideos, offset, fit, checksWindow, modelStride, frames,
-                format
-        }
-
         fileprivate var id: String {
             let pace = stride?.description ?? (strideOrigin == .videos ? "of the videos" : "by time")
             return "stride \(pace) offset \(offset) fit \(fit?.rawValue ?? "found")"
@@ -59,8 +54,6 @@ package struct CutRules: Sendable, Hashable, Codable {
         package var header: VideoHeader?
         /// True if the common protocol pairs the videos by time, unless their stride is stated.
         var isPairedByTime: Bool?
-
-        private enum CodingKeys: String, CodingKey { case content, inputFrame, header, isPairedByTime }
     }
 
     /// The rule of each variant, by its index.
@@ -76,10 +69,6 @@ package struct CutRules: Sendable, Hashable, Codable {
     /// The hash of the time ranges that a manifest selects within the videos of `--reference`. No other hash of the plan covers
     /// them.
     var moments: String?
-
-    private enum CodingKeys: String, CodingKey {
-        case rules, sources, crop, isImplied, areCutAlready, moments
-    }
 
     /// Identifies the rules. Adding a model that shares the others' rule does not change it.
     package var id: String {

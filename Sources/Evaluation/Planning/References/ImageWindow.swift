@@ -16,8 +16,6 @@ package struct ImageWindow: Sendable, Hashable, Codable {
     /// The user's crop of the real videos. It applies to an image if the video's first frame shows that part.
     var crop: FrameCrop?
 
-    private enum CodingKeys: String, CodingKey { case fit, crop }
-
     /// Part of the keys of scores.
     var id: String { "window \(fit?.rawValue ?? "found") of \(crop?.description ?? "all")" }
 

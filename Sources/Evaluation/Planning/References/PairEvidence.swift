@@ -17,10 +17,6 @@ struct PairEvidence: Codable {
     private(set) var leadingCopies: Int?
     private(set) var trailingCopies: Int?
 
-    private enum CodingKeys: String, CodingKey {
-        case hasMotion, timing, isOffsetTied, outlastsReference, leadingCopies, trailingCopies
-    }
-
     /// Compares the frames. This decodes the whole video, and the reference at least as far as `TimingSearch` looks.
     ///
     /// - Parameter rateRatio: the frame rate of the reference divided by that of the video; nil if it is unknown.

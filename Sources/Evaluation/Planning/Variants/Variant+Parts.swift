@@ -6,8 +6,6 @@ import Hashing
 extension Variant {
     private struct ModelConfiguration: Decodable {
         var scheduler: DDIMSchedulerConfig
-
-        private enum CodingKeys: String, CodingKey { case scheduler }
     }
 
     /// The parts of a planned variant of the built-in ConsistI2V; nil for other models.

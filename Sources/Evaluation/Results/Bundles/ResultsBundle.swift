@@ -13,8 +13,6 @@ package struct ResultsBundle: Sendable {
         /// The test sets, scripts and other files that the commands read, which the bundle does not have.
         var inputs: [String]
 
-        private enum CodingKeys: String, CodingKey { case databases, inputs }
-
         static let fileName = "contents.json"
     }
 

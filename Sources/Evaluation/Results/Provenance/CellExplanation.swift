@@ -12,8 +12,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var provenance: String
         package var name: String
         package var sha256: String
-
-        private enum CodingKeys: String, CodingKey { case network, version, provenance, name, sha256 }
     }
 
     /// The metric with its weights and reference set.
@@ -28,10 +26,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         /// The reference set of real videos.
         package var reference: String?
         package var referenceHash: String?
-
-        private enum CodingKeys: String, CodingKey {
-            case id, version, title, source, card, weights, reference, referenceHash
-        }
     }
 
     /// The variant that made the videos.
@@ -78,10 +72,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         package var command: String
         /// The working directory of the command.
         package var directory: String?
-
-        private enum CodingKeys: String, CodingKey {
-            case run, planHash, version, machine, started, finished, command, directory
-        }
     }
 
     /// A video behind the number.
@@ -104,10 +94,6 @@ public struct CellExplanation: Sendable, Codable, Equatable {
         public var path: String?
         public var sha256: String?
         public var file: File
-
-        private enum CodingKeys: String, CodingKey {
-            case sample, category, seed, value, reason, path, sha256, file
-        }
     }
 
     /// How a recomputed number compares with the stored one.
@@ -183,10 +169,6 @@ public struct PublishedCell: Sendable, Codable, Equatable {
     /// Data set, protocol and machine in a few words.
     public var setting: String
     public var notes: [String]
-
-    private enum CodingKeys: String, CodingKey {
-        case table, row, column, printed, meant, citation, setting, notes
-    }
 
     /// Looks up a cell of a published table.
     ///

@@ -35,10 +35,6 @@ public struct ReproductionCheck: Sendable, Codable, Equatable {
     /// Whether both plans are the same; nil if only a part was repeated, or under other names.
     public var isSamePlan: Bool?
 
-    private enum CodingKeys: String, CodingKey {
-        case values, differences, videos, identicalVideos, isSamePlan
-    }
-
     /// Whether every number is equal to the last bit.
     public var isIdentical: Bool { differences.isEmpty }
 

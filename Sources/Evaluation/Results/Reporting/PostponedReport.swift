@@ -11,8 +11,6 @@ package struct PostponedReport: Codable {
     /// Whether the report will have contact sheets. The report of an interrupted run has none, for example.
     var hasContactSheets: Bool
 
-    private enum CodingKeys: String, CodingKey { case provenance, hasContactSheets }
-
     private static let fileName = ".i2vbench-postponed"
 
     /// Reads the marker in a folder. Returns nil unless the folder's report was left out.

@@ -78,8 +78,6 @@ package struct SharedSets {
         /// A hash of the videos' keys and the reference videos. Values with the same hash can be compared in pairs.
         var pairing: String?
         var scores: SampleScores?
-
-        private enum CodingKeys: String, CodingKey { case value, pairing, scores }
     }
 
     private let metric: any SetMetric

@@ -51,10 +51,6 @@ public struct PlanEstimate: Sendable, Hashable, Codable {
         /// The seconds that it may take more, for videos that are static or show many objects.
         package var furtherSeconds: Double?
         package var metrics: [String]
-
-        private enum CodingKeys: String, CodingKey {
-            case network, seconds, fewerSeconds, furtherSeconds, metrics
-        }
     }
 
     /// Estimates the remaining work of a single plan.

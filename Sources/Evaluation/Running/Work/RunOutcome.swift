@@ -35,12 +35,6 @@ public struct RunOutcome: Sendable, Hashable, Codable {
     /// Whether the run was interrupted.
     public var isInterrupted = false
 
-    private enum CodingKeys: String, CodingKey {
-        case run, planHash, videos, finishedVideos, scoredVideos, videosOfGenerators, newVideos, failedVideos,
-            scores, finishedScores, failedScores, skippedScores, failedSets, failedReferences, unopenedFiles,
-            unavailableMetrics, lacksOnlyAddedMetrics, work, isInterrupted
-    }
-
     /// The work of one process; zero if everything was finished before.
     public struct Work: Sendable, Hashable, Codable {
         public var generated = 0

@@ -18,8 +18,6 @@ package struct StatisticsBuilder {
         package var vectors: Int?
         package var description: String
 
-        private enum CodingKeys: String, CodingKey { case metric, dimension, videos, vectors, description }
-
         package init(_ statistics: ReferenceStatistics) {
             metric = statistics.origin.metric
             dimension = statistics.dimension
@@ -36,8 +34,6 @@ package struct StatisticsBuilder {
         package var failed: Int
         package var failures: [String]
         package var files: FileCounts?
-
-        private enum CodingKeys: String, CodingKey { case path, statistics, failed, failures, files }
     }
 
     private let testSetRegistry: TestSetRegistry

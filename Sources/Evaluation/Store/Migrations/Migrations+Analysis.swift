@@ -73,8 +73,6 @@ extension Migrations {
         var words: [String]
         var directory: String
 
-        private enum CodingKeys: String, CodingKey { case words, directory }
-
         /// The results folder; see `ExperimentRecord.folder`.
         var resultsFolder: String? {
             guard let store = path(of: "--store") else { return "." }

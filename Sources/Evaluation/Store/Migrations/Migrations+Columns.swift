@@ -120,8 +120,6 @@ struct CarriedColumn: Hashable {
     struct Details: Codable, Hashable {
         struct Source: Codable, Hashable {
             var run: Int64
-
-            private enum CodingKeys: String, CodingKey { case run }
         }
 
         /// Why the set of a variant has no value.
@@ -129,8 +127,6 @@ struct CarriedColumn: Hashable {
             var subject: Int
             var reason: [String]
             var isOmission: Bool
-
-            private enum CodingKeys: String, CodingKey { case subject, reason, isOmission }
         }
 
         var metric: MetricInfo
@@ -139,8 +135,6 @@ struct CarriedColumn: Hashable {
         var inputs: [String: VideoInputs] = [:]
         var sets: [SetScore] = []
         var setGaps: [Gap] = []
-
-        private enum CodingKeys: String, CodingKey { case metric, sources, inputs, sets, setGaps }
     }
 
     /// The full JSON. It has more than `details`: the reference videos, and the rule of a source that stopped early.
@@ -163,8 +157,6 @@ private struct CarriedTable {
         var details: String
         /// The keys of the scores, by the ids of the videos.
         var keys: [Int: String]
-
-        private enum CodingKeys: String, CodingKey { case details, keys }
     }
 
     let run: Int64

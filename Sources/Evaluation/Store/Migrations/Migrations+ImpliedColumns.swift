@@ -10,14 +10,10 @@ struct ImpliedColumns {
     private struct StoredPlan: Decodable {
         struct Reference: Decodable {
             var hash: String
-
-            private enum CodingKeys: String, CodingKey { case hash }
         }
 
         var metrics: [MetricInfo]
         var reference: Reference?
-
-        private enum CodingKeys: String, CodingKey { case metrics, reference }
     }
 
     private struct Video {

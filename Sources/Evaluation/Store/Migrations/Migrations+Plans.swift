@@ -99,8 +99,6 @@ private struct EarlierPlan: Decodable {
         var indices: [UInt64]?
         var kind: String?
 
-        private enum CodingKeys: String, CodingKey { case id, generator, settings, label, indices, kind }
-
         var name: String { id ?? label ?? "" }
         var isImported: Bool { generator?.id == GeneratorIdentity.externalID }
         var isGenerated: Bool { !isImported && generator?.id != Variant.reference.generator?.id }
@@ -133,13 +131,9 @@ private struct EarlierPlan: Decodable {
 
     struct TestSet: Decodable {
         var id: String
-
-        private enum CodingKeys: String, CodingKey { case id }
     }
     struct DefaultMetrics: Decodable {
         var note: String?
-
-        private enum CodingKeys: String, CodingKey { case note }
     }
     /// A value of which only its presence matters.
     struct Present: Decodable { init(from decoder: any Decoder) {} }

@@ -221,8 +221,6 @@ package struct ShardRecord: Sendable, Hashable, Codable {
     /// Time when all videos of the shard had been processed; nil before that.
     package var finished: String?
 
-    private enum CodingKeys: String, CodingKey { case position, count, finished }
-
     package init(position: Int, count: Int, finished: String? = nil) {
         self.position = position
         self.count = count

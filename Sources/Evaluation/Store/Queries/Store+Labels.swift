@@ -6,8 +6,6 @@ extension VideoInputs {
     private struct StoredLabels: Codable {
         var objects: [String]
         var labels: SemanticLabels
-
-        private enum CodingKeys: String, CodingKey { case objects, labels }
     }
 
     var storedLabels: String? {

@@ -258,8 +258,6 @@ extension Store {
         var count: Int
         var value: Double
 
-        private enum CodingKeys: String, CodingKey { case count, value }
-
         package init(count: Int, value: Double) {
             self.count = count
             self.value = value

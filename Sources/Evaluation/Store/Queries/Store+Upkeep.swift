@@ -16,8 +16,6 @@ extension Store {
         /// Unused space in the file, which is left if the disk has no room to rewrite the file. New results will fill
         /// it.
         package var unused: Int
-
-        private enum CodingKeys: String, CodingKey { case removed, freed, kept, bytes, unused }
     }
 
     /// Removes the oldest features until the rest takes at most `limit` bytes, and reduces the size of the file.

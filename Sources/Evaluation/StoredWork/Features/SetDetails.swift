@@ -39,11 +39,6 @@ package struct SetDetails: Codable {
         if let cautions { result.cautions = cautions.map { .init($0[0], $0[1] ?? "") } }
         return result
     }
-
-    private enum CodingKeys: String, CodingKey {
-        case inputs, value, pairing, reference, unreadReferences, unsuitableReferences, reading, cautions,
-            omittedSamples
-    }
 }
 
 extension SetValue.Caution {

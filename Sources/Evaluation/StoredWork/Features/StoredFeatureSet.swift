@@ -19,8 +19,6 @@ package struct SetVideo: Sendable, Hashable, Codable {
     /// not independent.
     package var sample: String?
 
-    private enum CodingKeys: String, CodingKey { case content, metadata, prompt, sample }
-
     package init(content: String, metadata: VideoMetadata, prompt: String? = nil, sample: String? = nil) {
         self.content = content
         self.metadata = metadata

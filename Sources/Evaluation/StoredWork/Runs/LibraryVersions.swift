@@ -18,8 +18,6 @@ package struct LibraryVersions: Sendable, Hashable, Codable {
     private var fftw: [String]
     private var openblas: [String]
 
-    private enum CodingKeys: String, CodingKey { case ffmpeg, x264, fftw, openblas }
-
     private static var libraries: KeyValuePairs<String, WritableKeyPath<Self, [String]>> {
         ["FFmpeg": \.ffmpeg, "x264": \.x264, "FFTW": \.fftw, "OpenBLAS": \.openblas]
     }

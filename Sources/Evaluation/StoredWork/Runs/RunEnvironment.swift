@@ -48,10 +48,6 @@ package struct MachineDescription: Sendable, Hashable, Codable {
     /// The versions of libraries. They are nil until a run is recorded, and for imported scores.
     package var libraries: LibraryVersions?
 
-    private enum CodingKeys: String, CodingKey {
-        case processor, cores, memory, system, accelerator, weightChecks, deviceChecks, libraries
-    }
-
     package init(
         processor: String, cores: Int, memory: UInt64, system: String, accelerator: String? = nil
     ) {

@@ -9,8 +9,6 @@ package struct LibraryCheck: Encodable {
     /// The problem and its remedy, or nil if the library has the feature.
     package var problem: String?
 
-    private enum CodingKeys: String, CodingKey { case name, isRequired, problem }
-
     package var isFailure: Bool { isRequired && problem != nil }
 
     package static var all: [LibraryCheck] {

@@ -23,8 +23,6 @@ public struct SelfTest: Sendable {
         public var name: String
         /// The unexpected result; nil if the comparison passed.
         public var problem: String?
-
-        private enum CodingKeys: String, CodingKey { case name, problem }
     }
 
     public init() {}
@@ -126,8 +124,6 @@ public struct SelfTest: Sendable {
 package struct SystemLibrary: Encodable {
     package var name: String
     package var version: String
-
-    private enum CodingKeys: String, CodingKey { case name, version }
 
     package static var all: [SystemLibrary] {
         [

@@ -26,11 +26,6 @@ package enum SlurmCluster {
         /// The cluster that `sbatch` named; nil for the default one.
         var cluster: String?
 
-        private enum CodingKeys: String, CodingKey {
-            case array, report, shards, plan, command, planHashes, plannedVideos, finishedVideos, waitsFor,
-                cluster
-        }
-
         var client: SlurmClient { SlurmClient(cluster: cluster) }
 
         package func cancelCommand(_ jobs: [String]) -> String {

@@ -24,11 +24,6 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
         /// Why its first video failed, or the task itself.
         package var reason: String?
         package var log: String
-
-        private enum CodingKeys: String, CodingKey {
-            case shard, state, note, plannedVideos, videos, failedVideos, scores, secondsSinceBackup, reason,
-                log
-        }
     }
 
     package var array: String
@@ -47,11 +42,6 @@ package struct SlurmStatus: Sendable, Hashable, Codable {
     package var next = ""
     /// Whether the reports are written and nothing is missing from them.
     package var isComplete: Bool
-
-    private enum CodingKeys: String, CodingKey {
-        case array, tasks, report, reportState, reportNote, plannedVideos, finishedVideos, failedVideos,
-            reason, log, next, isComplete
-    }
 
     private typealias JobState = SlurmCluster.JobState
 

@@ -22,8 +22,6 @@ package struct UnusedFiles {
         package var files: [String]
         /// The space that removing them frees. A hard link of a file that stays frees none.
         package var bytes = 0
-
-        private enum CodingKeys: String, CodingKey { case kind, folder, videos, files, bytes }
     }
 
     package private(set) var items: [Item] = []

@@ -194,10 +194,6 @@ package struct GeneratorTable: Sendable, Codable {
         package let rightByFlow: Int
         /// Number of these that RAFT confirms with high confidence.
         package let surelyByFlow: Int
-
-        private enum CodingKeys: String, CodingKey {
-            case name, values, goingRight, moving, rightByFlow, surelyByFlow
-        }
     }
 
     package let metrics: [String]
@@ -205,8 +201,6 @@ package struct GeneratorTable: Sendable, Codable {
     package let videos: Int
     package let referenceClips: Int
     package let rows: [Row]
-
-    private enum CodingKeys: String, CodingKey { case metrics, weights, videos, referenceClips, rows }
 
     package var markdown: String {
         let head =

@@ -13,8 +13,6 @@ package struct ValidationTable: Sendable, Codable {
         /// The origin of the metric's weights; nil for metrics without a network.
         package let weights: Provenance?
 
-        private enum CodingKeys: String, CodingKey { case claim, values, weights }
-
         package var isMonotone: Bool {
             zip(values, values.dropFirst()).allSatisfy { claim.trend == .rises ? $0 < $1 : $0 > $1 }
         }
@@ -32,8 +30,6 @@ package struct ValidationTable: Sendable, Codable {
     /// The weights of all networks behind the rows.
     package let weightFiles: [WeightIdentity]
     package var rows: [Row]
-
-    private enum CodingKeys: String, CodingKey { case degrees, clips, referenceClips, weightFiles, rows }
 
     package var markdown: String {
         let head =
@@ -77,8 +73,6 @@ package struct ValidationClaim: Sendable, Hashable, Codable {
     package let metric: String
     package let corruption: ClipCorruption
     package let trend: Trend
-
-    private enum CodingKeys: String, CodingKey { case metric, corruption, trend }
 
     package init(_ metric: String, _ corruption: ClipCorruption, _ trend: Trend) {
         self.metric = metric

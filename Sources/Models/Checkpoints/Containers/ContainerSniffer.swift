@@ -105,8 +105,6 @@ struct CheckpointContents: Sendable {
 enum ShardedReader {
     private struct Index: Decodable {
         let weight_map: [String: String]
-
-        private enum CodingKeys: String, CodingKey { case weight_map }
     }
 
     static func read(_ file: MappedFile) throws -> CheckpointContents {

@@ -106,8 +106,6 @@ package struct HubFile: Sendable, Hashable, Codable {
     /// Branch, tag or commit.
     package let revision: String
 
-    private enum CodingKeys: String, CodingKey { case repository, kind, path, revision }
-
     package init(_ repository: String, kind: Kind = .model, _ path: String, revision: String = "main") {
         self.repository = repository
         self.kind = kind

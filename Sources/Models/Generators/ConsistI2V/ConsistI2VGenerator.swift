@@ -277,10 +277,6 @@ extension ConsistI2VGenerator {
             var negativePrompt: String
             var seed: UInt64
             var arithmetic: String
-
-            private enum CodingKeys: String, CodingKey {
-                case generator, firstFrame, prompt, negativePrompt, seed, arithmetic
-            }
         }
         let (image, compute) = (request.firstFrame, abilities.compute)
         return SHA256.hex(

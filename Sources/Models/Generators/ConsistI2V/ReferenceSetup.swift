@@ -17,8 +17,6 @@ package struct ReferenceSetup: Sendable {
         var files: [String]?
         var salt: String?
 
-        private enum CodingKeys: String, CodingKey { case files, salt }
-
         init(_ source: any WeightSource) {
             files = (source as? CheckpointWeights)?.checkpoint.filePaths
             salt = (source as? SyntheticWeights)?.salt
@@ -29,8 +27,6 @@ package struct ReferenceSetup: Sendable {
         var configuration: ConsistI2VModel.Configuration
         var weights: [String: Origin]
         var merges = TextLines.bundled("bpe_simple_vocab_16e6.txt.gz")
-
-        private enum CodingKeys: String, CodingKey { case configuration, weights, merges }
     }
 
     package let original: ConsistI2VGenerator

@@ -31,8 +31,6 @@ package struct DiffusionConfiguration<UNet: Codable & Sendable & Hashable>: Coda
     package var textEncoder: TextEncoderConfig
     package var scheduler: DDIMSchedulerConfig
 
-    private enum CodingKeys: String, CodingKey { case unet, autoencoder, textEncoder, scheduler }
-
     package init(
         unet: UNet, autoencoder: AutoencoderConfig = AutoencoderConfig(),
         textEncoder: TextEncoderConfig = TextEncoderConfig(),

@@ -293,12 +293,6 @@ package struct DDIMSchedulerConfig: Codable, Sendable, Hashable, KeyedConfig {
     /// For PNDM: whether to skip the Runge-Kutta steps at the start.
     @ConfigKey("skip_prk_steps") package var skipsRungeKutta: Bool? = nil
 
-    private enum CodingKeys: String, CodingKey {
-        case trainingSteps, betaStart, betaEnd, betaSchedule, setAlphaToOne, stepsOffset, clipSample,
-            clipRange,
-            thresholding, timestepSpacing, predictionType, rescaleBetasZeroSNR, samplerClass, skipsRungeKutta
-    }
-
     package init() {}
 
     package static var stableDiffusion: DDIMSchedulerConfig {

@@ -26,11 +26,6 @@ package struct AMTConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Hidden channels of the update blocks.
     @ConfigKey("hidden_dim") package var updateWidth = 76
 
-    private enum CodingKeys: String, CodingKey {
-        case pyramidWidths, stageWidths, featureWidth, correlationLevels, correlationRadius, sideWidth,
-            fields, updateCorrelationWidth, updateFlowWidth, updateJointWidth, updateWidth
-    }
-
     package init() {}
 
     /// Frame sides must be multiples of this.

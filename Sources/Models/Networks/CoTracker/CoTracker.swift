@@ -15,8 +15,6 @@ package struct CoTrackerConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Number of learned points through which the tracked ones exchange information.
     @ConfigKey("num_virtual_tracks") package var virtualPoints = 64
 
-    private enum CodingKeys: String, CodingKey { case width, heads, depth, virtualPoints }
-
     package init() {}
 
     func validate() throws {

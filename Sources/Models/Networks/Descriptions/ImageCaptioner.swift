@@ -92,8 +92,6 @@ package struct ImageCaption: Sendable, Hashable, Codable {
     package let text: String
     /// Mean log-probability of the caption's tokens.
     package let score: Float
-
-    private enum CodingKeys: String, CodingKey { case tagIndices, tags, text, score }
 }
 
 /// The names of the tags that a tagger knows.

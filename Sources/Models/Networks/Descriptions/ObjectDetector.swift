@@ -88,8 +88,6 @@ package struct DetectedObject: Sendable, Hashable, Codable {
     package let inputBox: Box
     /// A phrase such as "a red car on the road", if captions were asked for.
     package let caption: String?
-
-    private enum CodingKeys: String, CodingKey { case box, score, objectness, text, inputBox, caption }
 }
 
 /// VBench's object class test: a frame passes if one of its descriptions equals the object's name.

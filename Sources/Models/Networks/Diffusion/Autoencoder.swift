@@ -14,11 +14,6 @@ package struct AutoencoderConfig: Codable, Hashable, Sendable, CheckedConfig {
     @ConfigKey("norm_num_groups") package var normNumGroups = 32
     @ConfigKey("scaling_factor") package var scalingFactor = 0.18215
 
-    private enum CodingKeys: String, CodingKey {
-        case inChannels, outChannels, latentChannels, blockOutChannels, layersPerBlock, normNumGroups,
-            scalingFactor
-    }
-
     package init() {}
 
     /// Pixels per latent cell along each side.

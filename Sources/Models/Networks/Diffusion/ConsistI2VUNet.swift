@@ -14,11 +14,6 @@ package struct ConsistI2VConfig: Codable, Hashable, Sendable, ExtendedUNetConfig
     /// Whether temporal attention also sees frame 1's 3×3 neighbourhood.
     @ConfigKey("augment_temporal_attention") package var augmentTemporalAttention = true
 
-    private enum CodingKeys: String, CodingKey {
-        case unet, useTemporal, temporalHeads, temporalPositionEmbedding, useFrameStrideCondition, frames,
-            firstFrameConditionMode, augmentTemporalAttention
-    }
-
     package init() {}
 
     /// The kinds of first-frame conditioning that the model has.

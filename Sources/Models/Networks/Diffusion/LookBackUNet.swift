@@ -10,8 +10,6 @@ package struct LookBackConfig: Codable, Hashable, Sendable, ExtendedUNetConfig, 
     /// Height and width of the look-back convolution's kernel.
     @ConfigKey("look_back_kernel") package var lookBackKernel = 5
 
-    private enum CodingKeys: String, CodingKey { case unet, lookBackDepth, lookBackKernel }
-
     package init() {
         (unet.crossAttentionDim, unet.attentionHeadDim) = (768, [8, 8, 8, 8])
         unet.useLinearProjection = false

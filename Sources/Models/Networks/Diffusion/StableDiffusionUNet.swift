@@ -7,8 +7,6 @@ package struct StableDiffusionUNetConfig: Codable, Hashable, Sendable, ExtendedU
     /// Latent height and width that the model was trained for.
     @ConfigKey("sample_size") package var sampleSize = 64
 
-    private enum CodingKeys: String, CodingKey { case unet, sampleSize }
-
     package init() {}
 
     package func validate() throws {

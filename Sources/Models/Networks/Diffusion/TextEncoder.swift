@@ -15,11 +15,6 @@ package struct TextEncoderConfig: Codable, Hashable, Sendable, NetworkConfig {
     @ConfigKey("hidden_act") package var hiddenAct = "gelu"
     @ConfigKey("layer_norm_eps") package var layerNormEps = 1e-5
 
-    private enum CodingKeys: String, CodingKey {
-        case vocabSize, hiddenSize, intermediateSize, numHiddenLayers, numAttentionHeads,
-            maxPositionEmbeddings, hiddenAct, layerNormEps
-    }
-
     package init() {}
 }
 

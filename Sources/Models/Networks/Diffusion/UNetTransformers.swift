@@ -8,8 +8,6 @@ package struct FirstFrameConditioning: Sendable, Hashable, Codable {
     /// Temporal self-attention also attends to frame 1's 3×3 neighbourhood of the pixel.
     package var temporal: Bool
 
-    private enum CodingKeys: String, CodingKey { case spatial, temporal }
-
     package init(spatial: Bool = true, temporal: Bool = true) {
         (self.spatial, self.temporal) = (spatial, temporal)
     }

@@ -24,11 +24,6 @@ package struct UNetConfig: Codable, Hashable, Sendable, NetworkConfig {
         "UpBlock2D", "CrossAttnUpBlock2D", "CrossAttnUpBlock2D", "CrossAttnUpBlock2D",
     ]
 
-    private enum CodingKeys: String, CodingKey {
-        case network, inChannels, outChannels, blockOutChannels, layersPerBlock, crossAttentionDim,
-            attentionHeadDim, normNumGroups, normEps, useLinearProjection, downBlockTypes, upBlockTypes
-    }
-
     package init() { self.init(StableDiffusionUNet.name) }
 
     package init(_ network: String) { self.network = network }

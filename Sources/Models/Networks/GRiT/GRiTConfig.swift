@@ -61,15 +61,6 @@ package struct GRiTConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Number of continuations per beam in each step.
     @ConfigKey("per_node_beam_size") package var candidatesPerBeam = 1
 
-    private enum CodingKeys: String, CodingKey {
-        case pixelMean, pixelDeviation, patchSize, width, depth, heads, positionImageSize, imageSize,
-            windowSize, globalBlocks, pyramidWidth, proposalConvolutions, proposalGroups, proposalThreshold,
-            proposalsPerLevel, proposalOverlap, proposals, poolSize, boxWidth, cascadeWeights, scoreThreshold,
-            detectionOverlap, detectionsPerImage, textPoolSize, textWidth, textLayers, textHeads,
-            textInnerWidth, vocabularySize, textPositions, beginToken, endToken, maximumTokens, beams,
-            candidatesPerBeam
-    }
-
     package init() {}
 
     func validate() throws {

@@ -209,8 +209,6 @@ struct CascadeHead: Sendable {
 package struct Box: Sendable, Hashable, Codable {
     package var left, top, right, bottom: Float
 
-    private enum CodingKeys: String, CodingKey { case left, top, right, bottom }
-
     package init(left: Float, top: Float, right: Float, bottom: Float) {
         (self.left, self.top, self.right, self.bottom) = (left, top, right, bottom)
     }

@@ -32,12 +32,6 @@ package struct RAFTConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Refinements of the flow that metrics use.
     @ConfigKey("iters") package var iterations: Int = RAFT.iterations
 
-    private enum CodingKeys: String, CodingKey {
-        case stageWidths, stageStrides, featureWidth, hiddenWidth, contextWidth, correlationLevels,
-            correlationRadius, motionCorrelationWidths, motionFlowWidths, motionWidth, headWidth, longestSide,
-            iterations
-    }
-
     package init() {}
 
     /// Frame pixels per cell of a feature map, along each side.

@@ -40,12 +40,6 @@ package struct Tag2TextConfig: Codable, Hashable, Sendable, NetworkConfig {
     /// Minimum length of a caption in tokens, including its prompt.
     @ConfigKey("min_length") package var minLength = 10
 
-    private enum CodingKeys: String, CodingKey {
-        case imageSize, patchSize, visionWidth, depths, visionHeads, windowSize, mlpRatio, tagCount,
-            tagLayers, tagHeads, threshold, deletedTags, tagTokens, vocabularySize, hiddenSize, layers, heads,
-            intermediateSize, positions, layerNormEpsilon, prompt, beams, maxLength, minLength
-    }
-
     package init() {}
 
     /// Side of the square grid of patches, and widths, at every stage.

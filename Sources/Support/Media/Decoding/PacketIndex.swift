@@ -11,8 +11,6 @@ struct PacketIndex: Codable {
         var time: Int64
         /// The time of an earlier keyframe. Some containers seek only roughly, so reading begins there.
         var approach: Int64
-
-        private enum CodingKeys: String, CodingKey { case number, time, approach }
     }
 
     /// The number of packets that are not hidden.
@@ -30,10 +28,6 @@ struct PacketIndex: Codable {
     /// Empty if the packets' times are unknown or ambiguous.
     private var keyframes: [Keyframe] = []
     private var secondsPerTick = 0.0
-
-    private enum CodingKeys: String, CodingKey {
-        case packets, arePacketsFrames, holdsFrames, firstTime, delay, seconds, keyframes, secondsPerTick
-    }
 
     /// In frames. Closer keyframes are left out, which keeps the stored index small.
     private static let keyframeSpacing = 24

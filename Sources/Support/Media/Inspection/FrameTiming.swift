@@ -3,8 +3,6 @@ package struct FrameTiming: Sendable, Hashable, Codable {
     package var stride: Double
     package var offset: Int
 
-    private enum CodingKeys: String, CodingKey { case stride, offset }
-
     package init(stride: Double, offset: Int) {
         self.stride = stride
         self.offset = offset

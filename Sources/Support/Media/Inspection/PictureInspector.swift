@@ -19,10 +19,6 @@ package struct PictureFindings: Sendable, Hashable, Codable {
     /// See `HiddenFlicker.gain`. It is nil unless `--protocol common` has dropped frames.
     package var hiddenFlicker: Double?
 
-    private enum CodingKeys: String, CodingKey {
-        case blank, insideBars, croppedTo, panel, repeatsFrames, compression, rateFactor, hiddenFlicker
-    }
-
     package init() {}
 
     /// Of an input image, in which only bars are looked for.

@@ -31,8 +31,6 @@ package struct FrameLayout: Sendable, Hashable, Codable {
     /// after another, and the part `clipStartsPart` has the first frame of each.
     package var clipSeconds: Int?
 
-    private enum CodingKeys: String, CodingKey { case axes, clipSeconds }
-
     package static let clipStartsPart = "clip_starts"
 
     package init(_ axes: [String: FrameAxis], clipSeconds: Int? = nil) {

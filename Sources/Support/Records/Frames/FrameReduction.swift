@@ -8,8 +8,6 @@ package struct FrameReduction: Sendable, Hashable, Codable {
         package var height: Int
         package var frames: Int
 
-        private enum CodingKeys: String, CodingKey { case width, height, frames }
-
         package init(width: Int, height: Int, frames: Int) {
             self.width = width
             self.height = height
@@ -63,10 +61,6 @@ package struct FrameReduction: Sendable, Hashable, Codable {
     package var start: Double?
     /// It is nil if each kept frame has the reference frame that it would have without the reduction.
     package var reference: ReferenceFrames?
-
-    private enum CodingKeys: String, CodingKey {
-        case source, result, step, rate, window, isSoftened, start, reference
-    }
 
     package init(
         source: Format, result: Format, step: Double, rate: Double, window: FrameCrop.Window, isSoftened: Bool

@@ -41,11 +41,6 @@ package struct FrameSelection: Sendable, Hashable, Codable {
     /// It keeps the file's results apart from those that were stored under its header's rate.
     package var timing: Timing?
 
-    private enum CodingKeys: String, CodingKey {
-        case rate, crop, alignment, offset, conditioningFrames, lastConditioningFrames, referenceRate,
-            referenceCrop, referenceStride, referenceFit, reduction, timing
-    }
-
     package init() {}
 
     package var isDefault: Bool { self == FrameSelection() }
@@ -125,8 +120,6 @@ package enum FrameCrop: Sendable, Hashable, Codable {
         package var width: Int
         package var height: Int
 
-        private enum CodingKeys: String, CodingKey { case x, y, width, height }
-
         package init(x: Int, y: Int, width: Int, height: Int) {
             self.x = x
             self.y = y
@@ -146,8 +139,6 @@ package enum FrameCrop: Sendable, Hashable, Codable {
     case window(Window)
     /// The picture between the bars of each video. It is known only once the video is decoded.
     case auto
-
-    private enum CodingKeys: String, CodingKey { case half, window, auto }
 
     /// The percentage of a frame from which bars, or a difference in bars, are reported. It is above the thinnest bars that
     /// are found, so two videos do not differ because theirs lie on either side of that limit.

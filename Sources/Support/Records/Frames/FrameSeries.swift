@@ -6,8 +6,6 @@ package struct FrameSeries: Sendable, Hashable, Codable {
     package var frames: [Int]
     package var values: [Double]
 
-    private enum CodingKeys: String, CodingKey { case part, frames, values }
-
     /// The names under which `VideoTimeline.motion` is listed among the values of metrics.
     package static let motionMetric = "motion"
     package static let motionPart = "pixel_change"

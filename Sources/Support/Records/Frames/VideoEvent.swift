@@ -53,8 +53,6 @@ package struct VideoTimeline: Sendable, Hashable, Codable {
     /// For each frame from 1 on, the mean absolute difference from the previous frame, 0…255.
     package var motion: [Double]
 
-    private enum CodingKeys: String, CodingKey { case events, motion }
-
     package init(events: [VideoEvent], motion: [Double]) {
         self.events = events
         self.motion = motion

@@ -9,14 +9,10 @@ public struct PublishedResults: Sendable, Codable, Equatable {
         package var title: String
         /// Where to find it, such as an arXiv number.
         package var reference: String
-
-        private enum CodingKeys: String, CodingKey { case id, title, reference }
     }
 
     package var sources: [Source]
     package var tables: [PublishedTable]
-
-    private enum CodingKeys: String, CodingKey { case sources, tables }
 
     /// Ids of tables that reports refer to.
     package enum TableID {
@@ -89,8 +85,6 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         package var column: String
         /// The correct value, according to the rest of the table.
         package var meant: Double
-
-        private enum CodingKeys: String, CodingKey { case row, column, meant }
     }
 
     /// One column of the table.
@@ -128,8 +122,6 @@ package struct PublishedTable: Sendable, Codable, Equatable {
         /// Id of the source, if it differs from the table's.
         package var source: String?
         package var note: String?
-
-        private enum CodingKeys: String, CodingKey { case name, values, facts, toggles, source, note }
     }
 
     package var id: String

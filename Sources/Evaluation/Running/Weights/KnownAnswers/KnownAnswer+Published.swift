@@ -76,8 +76,6 @@ extension KnownAnswer {
         }
 
         var details: Details
-
-        private enum CodingKeys: String, CodingKey { case details }
     }
 
     private static let calibration = "calibration table of chaofengc/IQA-PyTorch"
