@@ -51,6 +51,18 @@ enum GraphDevice {
         }
     }
 
+    /// On an H200, ONNX Runtime's results for such heads were wrong by 126 %.
+    @Test(arguments: [(136, 192), (160, 192), (200, 256), (128, 128), (168, 168)])
+    func headsThatFlashAttentionMixesUpAreWidened(size: Int, widened: Int) throws {
+        let tokens = Tensor.noise([2, 70, 3 * 2 * size], key: 1, scale: 1)
+        let graph = try Graph(inputs: [tokens.shape], isFused: true) { [selfAttention($0[0], heads: 2)] }
+        let node = try #require(graph.nodes.first { $0.operation == "MultiHeadAttention" })
+        #expect(graph.shapes[node.output] == [2, 70, 2 * widened])
+        let runner = try #require(try Device(named: "onnx-cpu").runner)
+        let result = try runner.prepare(graph, precision: .float32)([tokens])[0]
+        #expect(result.relativeError(to: selfAttention(tokens, heads: 2)) < 3e-6)
+    }
+
     /// Constants below 128 bytes are held by the library, and larger ones stay where they are.
     @Test(arguments: [1, 31, 32, 33, 5000], [Precision.float32, .float16])
     func constantsOfEverySize(_ count: Int, _ precision: Precision) throws {

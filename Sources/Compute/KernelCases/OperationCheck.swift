@@ -74,6 +74,7 @@ package struct OperationCheck: Sendable {
             recorded.graph.allowsTF32 = usesTF32
             let result = try runner.prepare(recorded.graph, precision: precision)(recorded.inputs)[0]
             finding.error = result.relativeError(to: work.run(all))
+            if !finding.isPassed { finding.reason = item.description }
         } catch {
             finding.reason = "\(item.description): \(error)"
         }

@@ -135,18 +135,46 @@ extension Graph {
             }
         }
         let (keys, values) = (joined(parts.map(\.0), axis: 1), joined(parts.map(\.1), axis: 1))
-        var inputs: [any GraphInput] = [query, keys, values]
+        let size = shape[2] / heads
+        let padding = headPadding(size: size, queries: query.shape, heads: heads)
+        var inputs: [any GraphInput] = [query, keys, values].map {
+            resizedHeads($0, heads, to: size + padding)
+        }
         if let bias {
             inputs += ["", "", bias.recorded(in: self, batch: shape[0], heads: heads, queries: shape[1])]
         }
-        return add(
-            "MultiHeadAttention", inputs, shape: query.shape, domain: "com.microsoft",
+        let result = add(
+            "MultiHeadAttention", inputs, shape: query.shape.dropLast() + [heads * (size + padding)],
+            domain: "com.microsoft",
             [
-                "num_heads": .integer(heads),
-                "scale": .real(scale ?? 1 / Float(shape[2] / heads).squareRoot()),
+                "num_heads": .integer(heads), "scale": .real(scale ?? 1 / Float(size).squareRoot()),
                 "unidirectional": .integer(causal ? 1 : 0),
-            ]
-        ).reshaped(shape)
+            ])
+        return resizedHeads(result, heads, to: size).reshaped(shape)
+    }
+
+    /// The zeros that heads need to be computed rightly on a GPU.
+    ///
+    /// With too few blocks of queries to fill the GPU, ONNX Runtime's FlashAttention divides the keys. It then rounds the size of
+    /// heads up to a multiple of 32 for its buffers, but above 128 to one of 64 for its kernels, and mixes up the rows.
+    private func headPadding(size: Int, queries: [Int], heads: Int) -> Int {
+        let queriesOfBlock = 64
+        let blocksThatFillAnyGPU = 256
+        let blocks = queries[0] * heads * ((queries[1] + queriesOfBlock - 1) / queriesOfBlock)
+        guard isFused, blocks < blocksThatFillAnyGPU, 129...160 ~= size || 193...224 ~= size else { return 0 }
+        return (size < 192 ? 192 : 256) - size
+    }
+
+    /// Cuts each head of `[B, T, heads · size]` to another size, or fills it up with zeros.
+    private func resizedHeads(_ x: Tensor, _ heads: Int, to size: Int) -> Tensor {
+        let present = x.width / heads
+        guard size != present else { return x }
+        let byHead = x.reshaped([-1, present])
+        let resized =
+            size < present
+            ? sliced(byHead, axis: 1, 0..<size)
+            : add("Pad", [byHead, [0, 0, 0, size - present]], shape: [byHead.shape[0], size])
+        return resized.reshaped(x.shape.dropLast() + [heads * size])
     }
 
     private func tokens(_ columns: TokenColumns) -> Tensor {
