@@ -18,7 +18,8 @@ struct ReductionTests {
         }
         let counts = [0, 1, 24, 61, 1230]
         let expected = (counts + [1230]).map(mean)
-        #expect(field.meanLengths(ofLongest: counts).values == expected)
+        let both = Tensor.stacked([field, field * 2]).meanLengths(ofLongest: counts)
+        #expect(both.values == expected + expected.map { 2 * $0 })
     }
 
     @Test(arguments: [Float.nan, .infinity, -.infinity, .greatestFiniteMagnitude, -.leastNonzeroMagnitude])

@@ -350,11 +350,10 @@ private final class FlowSequence {
             let flow = try network.flow(
                 from: sourceFeatures, network.context(frames[0..<pairs]), to: targetFeatures,
                 iterations: network.config.iterations)
-            let means = (0..<pairs).map { FlowStatistics.means(of: flow.fine[$0..<$0 + 1]) }
-            return [targetFeatures[pairs - 1..<pairs].keptOnDevice()] + means
+            return [targetFeatures[pairs - 1..<pairs].keptOnDevice(), FlowStatistics.means(of: flow.fine)]
         }
         previous = (last, outputs[0])
-        statistics += outputs.dropFirst().prefix(targets.count).map(FlowStatistics.init(means:))
+        statistics += targets.indices.map { FlowStatistics(means: outputs[1].entry($0)) }
     }
 }
 
@@ -363,9 +362,10 @@ private struct FlowStatistics {
     /// Mean of the largest 5 % and of the largest 2 % of the magnitudes, mean of all; in pixels.
     let top5, top2, mean: Float
 
-    /// - Parameter flow: `[1, H, W, 2]`, padding included.
+    /// - Parameter flow: `[B, H, W, 2]`, padding included.
     static func means(of flow: Tensor) -> Tensor {
-        flow.meanLengths(ofLongest: [flow.rows * 5 / 100, flow.rows * 2 / 100])
+        let pixels = flow.shape[1] * flow.shape[2]
+        return flow.meanLengths(ofLongest: [pixels * 5 / 100, pixels * 2 / 100])
     }
 
     /// If any vector of the flow is not finite, all statistics are NaN.

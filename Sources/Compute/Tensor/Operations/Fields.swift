@@ -90,28 +90,34 @@ extension Tensor {
         }
     }
 
-    /// The mean length of the longest vectors of a field, once for each of `counts` (0 for none), and then that of all vectors.
+    /// The mean length of the longest vectors of each field, once for each of `counts` (0 for none), and then that of all vectors.
     ///
-    /// The last mean is finite only if the field is. Shapes: `[1, H, W, 2]` to `[counts + 1]`.
+    /// The last mean is finite only if the field is. Shapes: `[B, H, W, 2]` to `[B, counts + 1]`.
     package func meanLengths(ofLongest counts: [Int]) -> Tensor {
-        precondition(rank == 4 && shape[0] == 1 && width == 2, "a field of shape \(shape)")
+        precondition(rank == 4 && width == 2, "fields of shape \(shape)")
+        let fields = shape[0]
         if let graph {
             let squares = graph.combined("Mul", self, self)
             let lengths = graph.applied("Sqrt", squares.columns(0..<1) + squares.columns(1..<2))
-            let longest = graph.largest(lengths.reshaped([1, rows]), count: counts.reduce(1, max))
+            // One selection takes all fields, because a GPU gives each of them only one of its many processors.
+            let longest = graph.largest(lengths.reshaped([fields, -1]), count: counts.reduce(1, max))
             let means = counts.map { count in
-                count == 0 ? Tensor([1], filledWith: 0) : longest.columns(0..<count).meanOfLastAxis()
+                count == 0 ? Tensor([fields], filledWith: 0) : longest.columns(0..<count).meanOfLastAxis()
             }
-            return .stacked(means + [lengths.reshaped(shape.dropLast()).meanOfLastAxis().meanOfLastAxis()])
+            let ofAll = lengths.reshaped(shape.dropLast()).meanOfLastAxis().meanOfLastAxis()
+            return .joined((means + [ofAll]).map { $0.reshaped([fields, 1]) })
         }
-        let lengths = Tensor.computed([rows], from: self, over: rows) { job, range in
+        let lengths = Tensor.computed([fields, rows / fields], from: self, over: rows) { job, range in
             for index in range {
                 let u = job.x[2 * index]
                 let v = job.x[2 * index + 1]
                 job.y[index] = (u * u + v * v).squareRoot()
             }
         }
-        return Tensor([counts.count + 1], counts.map(lengths.mean(ofLargest:)) + [Float(lengths.mean)])
+        let means = (0..<fields).map(lengths.entry).flatMap { field in
+            counts.map(field.mean(ofLargest:)) + [Float(field.mean)]
+        }
+        return Tensor([fields, counts.count + 1], means)
     }
 
     /// Radix selection, which takes linear time for any values. Numbers that are not negative have the order of their bits.
