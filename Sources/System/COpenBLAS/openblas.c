@@ -50,21 +50,35 @@ static void *symbol(void *handle, const char *name) {
     _exit(69);
 }
 
+/* The kernels for this CPU's instructions. A version that is older than the CPU would take those of a Pentium 4. */
+static const char *core_type(void) {
+#ifdef __x86_64__
+    if (__builtin_cpu_supports("avx512vl") && __builtin_cpu_supports("avx512dq")) return "SkylakeX";
+    if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma")) return "Haswell";
+#endif
+    return NULL;
+}
+
+/* NULL removes the variable. Returns a copy of its earlier value, or NULL. */
+static char *exchange_variable(const char *name, const char *value) {
+    const char *given = getenv(name);
+    char *before = given ? strdup(given) : NULL;
+    if (value) setenv(name, value, 1); else unsetenv(name);
+    return before;
+}
+
 static void *open_library(void) {
     static pthread_mutex_t environment = PTHREAD_MUTEX_INITIALIZER;
     pthread_mutex_lock(&environment);
-    /* Builds with threads read the variable while they are loaded; other programs that this one starts must not. */
-    static const char name[] = "OPENBLAS_NUM_THREADS";
-    const char *given = getenv(name);
-    char *before = given ? strdup(given) : NULL;
-    setenv(name, "1", 1);
+    /* The library reads the variables while it is loaded; other programs that this one starts must not. */
+    static const char threads_name[] = "OPENBLAS_NUM_THREADS", core_name[] = "OPENBLAS_CORETYPE";
+    const int chooses_core = !getenv(core_name);
+    char *threads = exchange_variable(threads_name, "1");
+    if (chooses_core) exchange_variable(core_name, core_type());
     void *handle = dlopen("libopenblas.so.0", RTLD_NOW | RTLD_LOCAL);
-    if (before) {
-        setenv(name, before, 1);
-    } else {
-        unsetenv(name);
-    }
-    free(before);
+    if (chooses_core) unsetenv(core_name);
+    free(exchange_variable(threads_name, threads));
+    free(threads);
     pthread_mutex_unlock(&environment);
     return handle;
 }
