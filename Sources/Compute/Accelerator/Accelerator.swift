@@ -26,6 +26,8 @@ package struct Accelerator: GraphRunner, ByteGraphRunner {
     /// nil where graphs run as they were recorded.
     var kernelCompiler: (any KernelCompiler)? { emulator ?? cudaKernels }
 
+    package var hasOwnKernels: Bool { kernelCompiler != nil }
+
     private var cudaKernels: CUDAKernels? {
         guard case .cuda(let index) = target, let runtime = try? ONNXRuntime.shared() else { return nil }
         return CUDAKernels.of(gpu: index, runtime: runtime)

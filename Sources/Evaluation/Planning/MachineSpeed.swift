@@ -1,3 +1,4 @@
+import Accelerator
 import Foundation
 import Media
 import Synchronization
@@ -85,8 +86,11 @@ private struct DeviceSpeed {
 
     /// A trial has to build sessions, so all test sets of a command share it. Threads and CPU kernels do not affect it.
     private static let known = Mutex<[Key: DeviceSpeed?]>([:])
-    /// Networks reach about this fraction of the rate of large matrix products.
-    private static let utilization = 0.33
+    /// The fraction of the rate of large matrix products that networks reach. A U-Net with our own kernels does best.
+    private static var utilization: Double {
+        let hasOwnKernels = (Compute.current.device.runner as? Accelerator)?.hasOwnKernels == true
+        return hasOwnKernels && Compute.current.precision == .float16 ? 0.6 : 0.33
+    }
 
     /// Returns nil if the time of a trial does not follow from its work, as on a busy GPU, or if the trial does not fit.
     static func of(_ compute: Compute) throws -> DeviceSpeed? {
