@@ -13,7 +13,7 @@ package struct KernelLaunch: Sendable {
 ///
 /// On a GPU, those nodes cost only the time to read and write their tensors. So a value that has an `ElementRule` is stored only if
 /// it has to be, and is otherwise computed by each kernel that reads it. A bias, a gate or a rotation then takes no pass of its own.
-struct FusedGraph {
+package struct FusedGraph {
     private enum Step {
         /// An operation of ONNX Runtime.
         case library(Graph.Node)
@@ -37,7 +37,7 @@ struct FusedGraph {
 
     private(set) var nodes: [Graph.Node] = []
     /// In the order of the attribute `index` of their nodes.
-    private(set) var launches: [KernelLaunch] = []
+    package private(set) var launches: [KernelLaunch] = []
 
     private let graph: RecordedValues
     private let templates: KernelTemplates
@@ -51,7 +51,7 @@ struct FusedGraph {
     /// A value with several readers is stored if each would otherwise read more than this many elements for one of its own.
     private static let mostRepeatedReads = 1.5
 
-    init(_ recorded: Graph, isHalf: Bool) {
+    package init(_ recorded: Graph, isHalf: Bool) {
         graph = RecordedValues(recorded)
         templates = KernelTemplates(graph: graph, elementBytes: isHalf ? 2 : 4)
         unalignedValues = isHalf ? [] : Set(recorded.inputs.map(\.name))
