@@ -9,7 +9,8 @@ import Tensor
 package struct NetworkPrecision: Sendable {
     private static let int16Networks: Set = [CLIP.name, DINO.name, I3D.name, InceptionV3.name, RAFT.name]
     private static let tf32Networks: Set = [
-        CLIP.name, CLIPLarge.name, DINO.name, DINOv2.name, I3D.name, LPIPSAlex.name, LPIPSVGG.name, RAFT.name,
+        CLIP.name, CLIPLarge.name, DINO.name, DINOv2.name, I3D.name, InceptionV3.name, LPIPSAlex.name,
+        LPIPSVGG.name, RAFT.name,
     ]
 
     private let network: String
