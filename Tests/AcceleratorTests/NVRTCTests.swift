@@ -4,14 +4,14 @@ import KernelCases
 import Tensor
 import Testing
 
+private let library = ProcessInfo.processInfo.environment["I2VBENCH_TEST_NVRTC"]
+
 /// NVIDIA's real compiler, which needs no GPU. `make gpu-placement` downloads it.
 @Suite(
-    .enabled(if: NVRTCTests.file != nil, "needs ONNX Runtime for GPUs and its NVRTC; run make gpu-placement"))
+    .enabled(if: library != nil, "needs ONNX Runtime for GPUs and its NVRTC; run make gpu-placement"))
 struct NVRTCTests {
-    static let file = ProcessInfo.processInfo.environment["I2VBENCH_TEST_NVRTC"]
-
     @Test(arguments: [false, true]) func everyKernelCompilesForOldAndNewGPUs(isHalf: Bool) throws {
-        let compiler = try #require(Self.file.flatMap(NVRTC.init))
+        let compiler = try #require(library.flatMap(NVRTC.init))
         var sources: [String: String] = [:]
         for item in KernelTable.all where !item.isLarge && item.bytes < 1e6 {
             let work = item.prepare()
@@ -29,7 +29,7 @@ struct NVRTCTests {
     }
 
     @Test func aMistakeIsQuoted() throws {
-        let compiler = try #require(Self.file.flatMap(NVRTC.init))
+        let compiler = try #require(library.flatMap(NVRTC.init))
         let error = try #require(throws: (any Error).self) {
             try compiler.compile("int x = unknown_name;", capability: 90)
         }
