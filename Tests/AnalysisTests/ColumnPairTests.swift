@@ -72,6 +72,14 @@ struct ColumnPairTests {
         #expect(differences == [kind])
     }
 
+    @Test(arguments: [3, 16]) func noMeanIsBestAgainstOtherReferenceClips(differing: Int) throws {
+        var new = changed(run("new") { 0.7 + 0.01 * Double($1) }, in: .cut, to: 2)
+        for index in 0..<differing { new.scores[index].conditions = ScoreConditions([.cut: "30"]) }
+        let report = try Report(
+            #require(try ReportContent.joined([new, changed(run("old"), in: .cut, to: 2)])))
+        #expect(report.aggregates.isDisputed("new", in: report.content.metrics[0]))
+    }
+
     @Test func videosAreComparedOnTheSamplesThatBothHave() throws {
         func content(_ name: String, _ files: [String]) -> ReportContent {
             var content = run(name)

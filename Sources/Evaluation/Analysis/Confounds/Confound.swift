@@ -133,9 +133,11 @@ struct ConfoundedPair: Sendable {
         variant = pair.variants[0]
         baseline = pair.baselines[0]
         self.confounds = confounds
-        let widespreadKinds = confounds.filter { !$0.touchesFewSamples && !allowed.contains($0.kind) }.map(
-            \.kind)
-        withholding = Set(test == nil ? widespreadKinds : test?.notTested?.causes ?? [])
+        // Other reference clips prevent the test however few samples have them.
+        let decisive = confounds.filter {
+            ($0.kind == .cut || !$0.touchesFewSamples) && !allowed.contains($0.kind)
+        }
+        withholding = Set(test == nil ? decisive.map(\.kind) : test?.notTested?.causes ?? [])
         shortage = test?.notTested?.lackOfSamples
     }
 
