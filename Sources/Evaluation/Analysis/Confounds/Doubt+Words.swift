@@ -67,7 +67,9 @@ extension [Doubt.Entry] {
             contains { $0.doubt.found != nil } && !isOfFormat ? affectedVideos(for: audience) : differences
         let metrics = Phrase.names(pairs.compactMap(\.metric).uniqued(by: \.id))
         let testable = pairs.filter { $0.doubt.shortage == nil }
-        let remedies = (pairs.isEmpty ? self : testable).compactMap(\.doubt.remedy).uniqued()
+        let all = (pairs.isEmpty ? self : testable).compactMap(\.doubt.remedy).uniqued()
+        // The remedy for a rate may include that for a size.
+        let remedies = all.filter { remedy in !all.contains { $0 != remedy && $0.contains(remedy) } }
         let advice = audience == .reader ? "" : remedies.prefix(3).joined(separator: ", and ")
 
         if pairs.isEmpty { return cause + "." + (advice.isEmpty ? "" : " \(advice.withCapital).") }

@@ -65,7 +65,9 @@ package struct FolderScan {
             throw TestSetError.definition(
                 file: root,
                 reason:
-                    "this is a results folder; give the test set, or one variant's folder in \(root)/videos")
+                    "this is a results folder; give the test set, or one variant's folder in \(root)/videos. To compare its "
+                    + "videos with another model's, repeat its sweep with that model's folder as a further --model"
+            )
         }
         tree = try FileTree.listing(root)
         ReadingCache.countScan(of: tree)
