@@ -25,7 +25,10 @@ with server("view", runs, "--port", "0") as lines:
     driver = browser()
     wait = waiting(driver, 120)
     driver.get(address)
-    click(wait, By.XPATH, "//td/a[contains(., 'live')]")
+    # The database exists before the sweep has recorded its experiment.
+    link = By.XPATH, "//td/a[contains(., 'live')]"
+    wait.until(lambda _: driver.refresh() or driver.find_elements(*link))
+    click(wait, *link)
     # The page brings itself up to date: videos appear and play without a reload.
     wait.until(lambda _: len(driver.find_elements(By.CSS_SELECTOR, ".clip video")) >= 3)
     if pictures:
