@@ -301,7 +301,8 @@ class Result:
         for variant in content["variants"]:
             for setting in variant.get("settings") or []:
                 if names[variant["id"]] == system and "checkpoint" in setting:
-                    return setting["checkpoint"].get("final_step")
+                    step: Optional[int] = setting["checkpoint"].get("final_step")
+                    return step
         return None
 
     def video_scores(self) -> List[VideoScore]:
