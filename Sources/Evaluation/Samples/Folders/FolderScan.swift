@@ -66,7 +66,7 @@ package struct FolderScan {
                 file: root,
                 reason:
                     "this is a results folder; give the test set, or one variant's folder in \(root)/videos. To compare its "
-                    + "videos with another model's, repeat its sweep with that model's folder as a further --model"
+                    + "videos with another model's, name both: `i2vbench sweep TEST_SET --model MODEL --model FOLDER`"
             )
         }
         tree = try FileTree.listing(root)
