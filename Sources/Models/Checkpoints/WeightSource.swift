@@ -149,9 +149,7 @@ package struct SyntheticWeights: WeightSource {
         .noise(shape, key: key(name, salt: salt))
     }
 
-    static func key(_ name: String, salt: String) -> UInt64 {
-        (salt + name).utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-    }
+    static func key(_ name: String, salt: String) -> UInt64 { (salt + name).stableHash }
 
     private static func affine(_ name: String, shape: [Int]) -> (scale: Float, bias: Float) {
         if name.hasSuffix("running_var") { return (0.25, 1) }

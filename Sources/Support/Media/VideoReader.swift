@@ -1,6 +1,7 @@
 import CLibAV
 import Foundation
 import Hashing
+import Tensor
 @_exported import Records
 
 /// Reads a video: a video file, an animated or single image, a folder of images (in natural order of their names), or a
@@ -201,15 +202,11 @@ public struct FrameRate: Sendable, Hashable, Codable {
     /// 0.001…1,000,000.
     package init(_ value: Double) {
         let thousandths = value > 0.001 ? Int((min(value, 1e6) * 1000).rounded()) : 1
-        let divisor = Self.greatestCommonDivisor(thousandths, 1000)
+        let divisor = greatestCommonDivisor(thousandths, 1000)
         self.init(thousandths / divisor, 1000 / divisor)
     }
 
     public var value: Double { Double(numerator) / Double(denominator) }
-
-    private static func greatestCommonDivisor(_ left: Int, _ right: Int) -> Int {
-        right == 0 ? left : greatestCommonDivisor(right, left % right)
-    }
 }
 
 extension FrameRate: CustomStringConvertible {

@@ -53,14 +53,14 @@ struct ElementRule {
         case "Slice":
             let start = graph.integers(node.inputs[1])[0]
             let axis = graph.integers(node.inputs[3])[0]
-            var strides = StridedView.strides(of: graph.shape(of: node.inputs[0]))
+            var strides = Tensor.strides(graph.shape(of: node.inputs[0]))
             let offset = start * strides[axis]
             strides[axis] *= graph.integers(node.inputs[4])[0]
             return StridedView(shape, strides: strides, offset: offset)
         case "Transpose":
             // ONNX Runtime removes the others around its channels-last operations, and has tiled kernels for the rest.
             guard case .integers(let order) = node["perm"], order.last == order.count - 1 else { return nil }
-            let strides = StridedView.strides(of: graph.shape(of: node.inputs[0]))
+            let strides = Tensor.strides(graph.shape(of: node.inputs[0]))
             return StridedView(shape, strides: order.map { strides[$0] })
         default: return nil
         }
@@ -127,15 +127,11 @@ private struct StridedView {
     }
 
     /// The source as it is.
-    init(_ shape: [Int]) { self.init(shape, strides: Self.strides(of: shape)) }
+    init(_ shape: [Int]) { self.init(shape, strides: Tensor.strides(shape)) }
 
     init(broadcasting source: [Int], to shape: [Int]) {
         let extents = Array(repeating: 1, count: shape.count - source.count) + source
-        self.init(shape, strides: zip(extents, Self.strides(of: extents)).map { $0 == 1 ? 0 : $1 })
-    }
-
-    static func strides(of shape: [Int]) -> [Int] {
-        shape.indices.map { shape.dropFirst($0 + 1).reduce(1, *) }
+        self.init(shape, strides: zip(extents, Tensor.strides(extents)).map { $0 == 1 ? 0 : $1 })
     }
 
     /// See `ElementRule.run`. Such a run is one element that repeats, or it is aligned and contiguous in the source too.
@@ -157,8 +153,4 @@ private struct StridedView {
         return axes.first?.stride == 0
             ? "repeated<N>(\(function)<1>(o, \(index)))" : "\(function)<N>(o, \(index))"
     }
-}
-
-func greatestCommonDivisor(_ first: Int, _ second: Int) -> Int {
-    second == 0 ? first : greatestCommonDivisor(second, first % second)
 }

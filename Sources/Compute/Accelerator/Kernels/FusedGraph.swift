@@ -20,12 +20,6 @@ package struct FusedGraph {
         case elements(Graph.Node, ElementRule)
         case kernel(Graph.Node, KernelTemplate)
 
-        var node: Graph.Node {
-            switch self {
-            case .library(let node), .elements(let node, _), .kernel(let node, _): node
-            }
-        }
-
         var inputs: [String] {
             switch self {
             case .library(let node): node.inputs

@@ -1,4 +1,5 @@
 import Foundation
+import Tensor
 
 /// Keeps the machine code of kernels between processes, for one compiler and one kind of GPU.
 ///
@@ -25,9 +26,7 @@ package struct KernelCache: Sendable {
 
     private func heading(_ source: String) -> Data { Data(source.utf8) + [0] }
 
-    /// Named by FNV-1a, since Swift's own hashes differ between processes.
     private func file(of source: String) -> URL {
-        let hash = source.utf8.reduce(UInt64(0xCBF2_9CE4_8422_2325)) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-        return folder.appending(path: String(hash, radix: 16))
+        folder.appending(path: String(source.stableHash, radix: 16))
     }
 }
