@@ -1,5 +1,4 @@
 import Analysis
-import Statistics
 
 /// The one variant that stands for a model in findings, videos and categories.
 struct Representative {
@@ -17,59 +16,15 @@ extension ReportContext {
         return ofQuality.isEmpty ? usable : ofQuality
     }
 
-    /// Ids of the variants, ordered by their mean rank. Metrics that do not decide the ranks break ties.
+    /// Ids of the variants, ordered by their mean rank. A model's variants take its places in the order that they have
+    /// among themselves, so that a rival of another format does not choose its checkpoint.
     func rankVariants() -> [String] {
+        func model(_ id: String) -> String? { design.variant(id)?.model }
         let variants = content.variants.filter(\.competes)
-        let deciding = rankSums(rankingMetrics, of: variants) { metric in
-            metric.merit == .quality
-                ? meansWithTies(of: variants, in: metric) : rankedMeans(of: variants, in: metric)
-        }
-        let others = scoredMetrics.filter { $0.measuresQuality && !rankingMetrics.contains($0) }
-        let inOthers = rankSums(others, of: variants) { rankedMeans(of: variants, in: $0) }
-        let exact = rankSums(rankingMetrics, of: variants) { rankedMeans(of: variants, in: $0) }
-        let keys = variants.indices.map { (deciding[$0], inOthers[$0], exact[$0]) }
-        return variants.indices.sorted { keys[$0] > keys[$1] }.map { variants[$0].id }
-    }
-
-    private func rankSums(
-        _ metrics: [MetricInfo], of variants: [Variant], by values: (MetricInfo) -> [Double]
-    )
-        -> [Double]
-    {
-        metrics.reduce(variants.map { _ in 0 }) { zip($0, Correlation.ranks(values($1))).map(+) }
-    }
-
-    /// The means, with the sign that makes more better. One of other samples earns no rank.
-    private func comparableMeans(of variants: [Variant], in metric: MetricInfo) -> [Double] {
-        let ranked = Set(report.ranked)
-        return variants.map { variant in
-            guard ranked.isEmpty || ranked.contains(variant.id), let group = group(variant, metric) else {
-                return -.infinity
-            }
-            return metric.sign * group.summary.mean
-        }
-    }
-
-    /// A mean that a confound can explain earns no rank either.
-    private func rankedMeans(of variants: [Variant], in metric: MetricInfo) -> [Double] {
-        zip(variants, comparableMeans(of: variants, in: metric)).map { variant, mean in
-            aggregates.isDisputed(variant.id, in: metric) ? -.infinity : mean
-        }
-    }
-
-    /// Gives each mean the value of a better one that is within the margin, so that a difference too small to matter does not
-    /// outweigh all other metrics. In such a tie, a confound has nothing to explain.
-    private func meansWithTies(of variants: [Variant], in metric: MetricInfo) -> [Double] {
-        func areTied(_ leader: Double, _ mean: Double) -> Bool {
-            abs(leader - mean) * metric.scale <= metric.automaticMargin.width(baseline: leader * metric.scale)
-        }
-        var leaders: [Double] = []
-        for mean in rankedMeans(of: variants, in: metric).filter(\.isFinite).sorted(by: >)
-        where leaders.last.map({ areTied($0, mean) }) != true {
-            leaders.append(mean)
-        }
-        return comparableMeans(of: variants, in: metric).map { mean in
-            leaders.first { areTied($0, mean) } ?? -.infinity
+        let withinModels = RankOrder(variants, in: self) { model($0) == model($1) }.ids
+        var remaining = Dictionary(grouping: withinModels, by: model).mapValues { $0[...] }
+        return RankOrder(variants, in: self) { _, _ in true }.ids.compactMap {
+            remaining[model($0)]?.popFirst()
         }
     }
 

@@ -46,7 +46,11 @@ struct FactorSection: ReportSection {
                 }
                 return others.isEmpty ? "none" : others.map(\.title).joined(separator: ", ")
             }
-            let isDisputed = context.aggregates.isDisputed(order[0], in: metric)
+            // A rival without levels is not in this table, so its format disputes nothing here.
+            let isDisputed =
+                report.ranking?.suspects(in: metric) {
+                    ($0 == order[0] && order.contains($1)) || ($1 == order[0] && order.contains($0))
+                }.isEmpty == false
             let best = isDisputed ? NumberFormat.missing : content.title(of: order[0])
             let equivalent = names { $0?.verdict == .equivalent }
             let open = names { ($0?.verdict ?? .notEnoughData) == .notEnoughData }

@@ -115,6 +115,25 @@ struct StandingTests {
         #expect(Set(first.claims.flatMap(\.variants)) == [representative])
     }
 
+    @Test(arguments: [
+        ("run", 9.0), ("run", 1.5), ("rival", 9), ("rival", 1.5), ("run 1000", 9), ("run 2000", 9),
+    ])
+    func aConfoundOfAnotherVariantDoesNotChooseTheCheckpoint(smaller: String, ofRival: Double) throws {
+        let variants = Self.checkpoints(of: "run", [1000, 2000, 3000, 4000]) + [Variant(id: "rival")]
+        var shifts = ["run 1000": 0, "run 2000": 1, "run 3000": 4, "run 4000": 2, "rival": ofRival]
+        shifts[smaller]? += 9
+        var content = PlantedScores.content(variants, metrics: [Self.flicker]) { variant, _, _ in
+            shifts[variant.id]
+        }
+        for (index, score) in content.scores.enumerated() {
+            let size = score.video.variantID.hasPrefix(smaller) ? "32×32" : "64×64"
+            content.scores[index].conditions = ScoreConditions([.size: size])
+        }
+        let claims = try PlantedScores.page(content).findings.flatMap(\.claims)
+        let amongCheckpoints = claims.filter { !($0.variants + $0.baselines).contains("rival") }
+        #expect(Set(amongCheckpoints.flatMap(\.variants)) == ["run 3000"])
+    }
+
     @Test func theGateNamesACategoryThatLoses() throws {
         var content = PlantedScores.content(metrics: [Self.flicker], samples: 72, categories: 6)
         let category = content.testSet.categories[2].name

@@ -76,6 +76,17 @@ package struct Ranking: Sendable {
         }
     }
 
+    /// The variants that have cost a verdict in a metric, with a defect or a questionable format.
+    ///
+    /// - Parameter counts: whether the pair of two variants is of interest.
+    package func suspects(in metric: MetricInfo, ofPairs counts: (String, String) -> Bool) -> Set<String> {
+        let pairs = confoundedPairs[metric.id, default: []].filter { counts($0.variant, $0.baseline) }
+        return Set(
+            pairs.flatMap { pair in
+                pair.confounds.filter { pair.withholding.contains($0.kind) }.flatMap(pair.suspects)
+            })
+    }
+
     package var hasLeaders: Bool { leaders.values.contains { !$0.variantIDs.isEmpty } }
 
     /// - Parameter category: nil for all videos. Few tables mark categories, so they are tested on demand.
