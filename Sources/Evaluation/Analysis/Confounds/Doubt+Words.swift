@@ -79,8 +79,8 @@ extension [Doubt.Entry] {
             + (advice.isEmpty ? "" : " To get a verdict, \(advice).")
     }
 
-    /// Counts the pairs in each metric, because a pair may keep its verdict in some: `3 pairs are not tested in FVD, and 2 in
-    /// temporal flickering`.
+    /// Counts the pairs in each metric, because a pair may keep its verdict in some: `3 comparisons are not tested in FVD,
+    /// and 2 in temporal flickering`.
     private func untestedPairs(for audience: Doubt.Audience) -> String {
         let counts = grouped(by: \.metric?.id).map { entries in
             (metric: entries[0].metric, pairs: Set(entries.map { Set($0.variants) }).count)
@@ -91,7 +91,7 @@ extension [Doubt.Entry] {
             guard position == 0 else { return "\(count) in \(metrics)" }
             let isNot = count == 1 ? "is not" : "are not"
             let verb = audience == .forecast ? "may not be" : isNot
-            return "\(CountText.text(count, "pair")) \(verb) tested in \(metrics)"
+            return "\(CountText.text(count, "comparison")) \(verb) tested in \(metrics)"
         }
         return clauses.joined(separator: ", and ")
     }
