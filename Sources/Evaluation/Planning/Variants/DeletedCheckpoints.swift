@@ -54,10 +54,13 @@ struct DeletedCheckpoints {
             }
         }
         for checkpoint in allGone.uniqued() where !onCurves.contains(checkpoint) {
-            skip(
-                "\(checkpoint.name) of \(checkpoint.series.fileName)",
-                because: "its training has no other checkpoint")
+            skip(Self.subject(checkpoint), because: "its training has no other checkpoint")
         }
+    }
+
+    /// Names its own folder, since an earlier folder of a resumed training may have the same step.
+    private static func subject(_ checkpoint: TrainingCheckpoint) -> String {
+        "\(checkpoint.name) of \(checkpoint.series.fileName)"
     }
 
     /// The stored variants of the checkpoints that no longer exist, and that the command would otherwise have found.
@@ -103,7 +106,7 @@ struct DeletedCheckpoints {
         -> [PlannedVariant]
     {
         let checkpoint = stored[0].checkpoint
-        let subject = "\(checkpoint.name) of \(curve.name)"
+        let subject = Self.subject(checkpoint)
         let alike = curve.patterns.map { pattern in
             stored.map(\.variant).filter(pattern.isAlike).map {
                 pattern.replacingUNet(withThatOf: $0, at: checkpoint)

@@ -356,6 +356,8 @@ private enum IgnoredSetting: Hashable {
     var text: String {
         switch self {
         case .unknown: "it has no such setting"
+        case .replaced(.model): "the model sets its own value"
+        case .replaced(.testSet): "the test set sets its own value"
         case .replaced(let origin): "the \(origin.rawValue) sets its own value"
         case .aliasOf(let name): "\(name) is given too"
         case .inapplicable: "it does not apply with the other settings"
