@@ -36,6 +36,7 @@ struct GuessTests {
         ("text", "NAME It runs far away"), ("notes.lst", "1. NAME.png - It runs far away"),
         ("load.py", "texts['NAME'] = 'It runs far away'"), ("prompts.md", "It runs far away"),
         ("about/NAME.rst", "It runs far away"), ("NAME.prompt", "zoom in"),
+        ("jobs.lst", "It runs far away@@in/NAME.png&&0"), ("jobs.dat", "It runs far away; in\\NAME.png+3"),
         ("set.ini", "NAME = It runs far away, photo by a drone"),
         ("NAME_en.srt", "1\n00:00:01,000 --> 00:00:02,000\nIt runs far away"),
     ])

@@ -83,7 +83,7 @@ public struct InputOptions: Sendable, Hashable {
     }
 
     private static func namesTexts(_ pattern: String) -> Bool {
-        FileKind(path: pattern) == .text || ManifestText.isTable(pattern)
+        pattern.fileEnding.first?.isLetter == true && !FileKind(path: pattern).isMedia
     }
 
     /// Whether a file is used.

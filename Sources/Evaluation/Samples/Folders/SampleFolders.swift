@@ -101,6 +101,7 @@ extension FolderScan {
         // Patterns that choose the input images do not filter references.
         var exclusions = InputOptions()
         exclusions.exclude = options.exclude
+        var joined: [String] = []
 
         for folder in found.folders {
             var images = folder.map(\.index).filter { samples[$0].video == nil && isSelected(samples[$0]) }
@@ -117,8 +118,15 @@ extension FolderScan {
                 continue
             }
             samples[images[0]].reference = video
+            joined.append(video)
             samples[videos[0]].video = nil
             samples[videos[0]].image = nil
+        }
+        if let example = joined.min() {
+            counts.note(
+                .routine(
+                    "videos such as \(tree.relative(example)) are taken for the real videos of their folders")
+            )
         }
         let kept = samples.indices.filter { !samples[$0].files.isEmpty }
         samples = kept.map { samples[$0] }

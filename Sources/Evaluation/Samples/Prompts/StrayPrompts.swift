@@ -79,7 +79,10 @@ struct StrayPrompts {
             for field in fields[line] {
                 let words = field.split(separator: " ").filter { $0 != "-" }
                 let firstWord = words.first?.trimmingSuffix(".")
-                for name in [field[...], firstWord].compactMap(\.self) + words.filter({ $0.contains(".") }) {
+                // Any other sign may be glued to a file's name, as in `fox.png&&0`.
+                let unglued = field.split { !$0.isLetter && !$0.isNumber && !"._-/".contains($0) }
+                let files = (words + unglued).filter { $0.contains(".") }
+                for name in [field[...], firstWord].compactMap(\.self) + files {
                     guard let index = indicesByName[name.split(separator: "/").last ?? ""] else { continue }
                     possiblyNamed.insert(index)
                     let isWhole = name == field || FileKind(path: String(name)).isMedia
