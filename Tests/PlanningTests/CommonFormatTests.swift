@@ -9,13 +9,14 @@ struct CommonFormatTests {
     private struct Part {
         var width = 96.0
         var height = 96.0
+        var shift = 0.0
     }
 
     private static func image(of part: Part, width: Int, height: Int) -> RGBImage {
         var pixels: [UInt8] = []
         for row in 0..<height {
             for column in 0..<width {
-                let x = ((Double(column) + 0.5) / Double(width) - 0.5) * part.width
+                let x = ((Double(column) + 0.5) / Double(width) - 0.5) * part.width + part.shift
                 let y = ((Double(row) + 0.5) / Double(height) - 0.5) * part.height
                 let level = 128 + 60 * sin(x / 5 + 1) + 50 * cos(y / 4 + x / 9)
                 pixels += [UInt8](repeating: UInt8(level), count: 3)
@@ -63,6 +64,25 @@ struct CommonFormatTests {
                 #expect(abs(Double(frame) / rate - Double(number) / rates.common) < 0.51 / rate)
             }
         }
+    }
+
+    @Test(arguments: [-24, -9, 14], [false, true]) func aCropBesideTheCentreIsFound(shift: Int, isFirst: Bool)
+    {
+        let wide = Self.image(of: Part(height: 48), width: 96, height: 48)
+        let square = Self.image(of: Part(width: 48, height: 48, shift: Double(shift)), width: 48, height: 48)
+        let window = Self.reductions(of: isFirst ? [square, wide] : [wide, square])[isFirst ? 1 : 0].window
+        #expect(abs(window.x - 24 - shift) <= 1 && window.width == 48 && window.height == 48)
+    }
+
+    @Test func aRedrawnFrameIsFramedLikeOneOfItsShape() {
+        let square = Self.image(of: Part(width: 48, height: 48), width: 48, height: 48)
+        let wide = Self.image(of: Part(height: 48), width: 96, height: 48)
+        let redrawn = Self.image(of: Part(width: 400, height: 300), width: 96, height: 48)
+        let images = [square, wide, redrawn]
+        let sizes = images.map { SceneView.Size(width: $0.width, height: $0.height) }
+        let views = SceneView.completing(
+            images.map { SceneView(of: $0, in: square) }, of: sizes, in: sizes[0])
+        #expect(abs(views[2].width - 2) < 0.05 && abs(views[2].height - 1) < 0.05)
     }
 
     @Test func theShortestVideoGivesTheDuration() {

@@ -21,6 +21,25 @@ struct CommonProtocolTests {
         #expect(try footage.results("\(score) \(common)").outcome() == "equivalent")
     }
 
+    @Test func barsThatAModelPaintsOverAreRemoved() throws {
+        let model = try PerfectModel(scenes: [])
+        let scene = PanningScene("cat", width: 96, height: 64, length: 16, rate: 8)
+        let row = 3 * scene.width
+        func frame(_ number: Int, margin: Int, bars: Int) -> RGBImage {
+            let black = [UInt8](repeating: 0, count: bars * row)
+            let picture = scene.frame(number).pixels.dropFirst(margin * row).dropLast(margin * row)
+            return RGBImage(width: 96, height: 64 + 2 * (bars - margin), pixels: black + picture + black)
+        }
+        try model.write((0..<16).map { frame($0, margin: 6, bars: 0) }, to: "a/cat.mkv")
+        try model.write(
+            (0..<16).map { $0 == 0 ? frame(0, margin: 6, bars: 22) : frame($0, margin: 0, bars: 16) },
+            to: "b/cat.mkv")
+        let results = try model.results("\(score) \(common)")
+        #expect(
+            try results.summary("temporal_flickering", of: "a").mean
+                == results.summary("temporal_flickering", of: "b").mean)
+    }
+
     @Test func twoFormatsAreListedInTheOrderOfTheirModels() throws {
         let footage = try Footage()
         try footage.write("a", .init(rate: 24, side: 32))

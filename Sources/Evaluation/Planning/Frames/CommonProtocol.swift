@@ -97,10 +97,12 @@ struct CommonProtocol {
         let frames = members.map(\.firstFrame)
         let scene = FramedPicture.scene(of: frames, input: input)
         let areAlike = Set(frames.map(\.id)).count == 1
+        let framings = SceneView.completing(
+            frames.map { areAlike ? .whole : $0.framing(in: scene) }, of: frames.map(\.size), in: scene.size)
         let formats = members.enumerated().map { index, member in
             CommonFormat.Video(
                 format: member.format, rate: times?.rates[index] ?? member.rate,
-                framing: areAlike ? .whole : member.firstFrame.framing(in: scene),
+                framing: framings[index],
                 start: times?.starts[index] ?? 0)
         }
         for (index, reduction) in CommonFormat.reductions(of: formats).enumerated() {
@@ -184,8 +186,9 @@ extension CommonProtocol {
         let selection = planner.frames.selection(of: address)
         let crop = selection.crop
         guard let rate = selection.rate ?? fileRate else { return }
-        let inspection = try reader.fact("frames and picture within \(crop?.description ?? "all")", of: path)
-        {
+        let inspection = try reader.fact(
+            "frames and first picture within \(crop?.description ?? "all")", of: path
+        ) {
             try Self.inspect(path, within: crop)
         }
         // A central crop would cut through the panels, so that nobody would notice them any more.
@@ -205,12 +208,40 @@ extension CommonProtocol {
         // The rate matters only to events, which are not read here.
         var inspector = PictureInspector(framesPerSecond: 8)
         var area: FrameCrop.Window?
+        var firstPicture: FrameCrop.Window?
         while !video.properties.traits.contains(.setOfImages), let frame = try video.next() {
-            inspector.add(try frame.cropped(to: crop, of: path))
+            let cropped = try frame.cropped(to: crop, of: path)
+            inspector.add(cropped)
+            if area == nil { firstPicture = BarDetector.picture(in: cropped) }
             area = (crop ?? .auto).window(width: frame.width, height: frame.height)
         }
         guard let area else { throw MediaError.noFrames(path: path, found: "none") }
-        return Inspection(area: area, frames: video.frameCount, findings: inspector.findings(crop: area))
+        var findings = inspector.findings(crop: area)
+        if var first = firstPicture {
+            first.x += area.x
+            first.y += area.y
+            findings.insideBars = findings.insideBars.map { narrowed($0, to: first, in: area) }
+        }
+        return Inspection(area: area, frames: video.frameCount, findings: findings)
+    }
+
+    /// A model may paint over the padding of its input, so that only its first frames show all of the bars. Those count if
+    /// they widen a pair of bars equally.
+    private static func narrowed(
+        _ picture: FrameCrop.Window, to first: FrameCrop.Window, in area: FrameCrop.Window
+    ) -> FrameCrop.Window {
+        let edgeError = 2
+        typealias Measure = WritableKeyPath<FrameCrop.Window, Int>
+        let axes: [(start: Measure, side: Measure)] = [(\.x, \.width), (\.y, \.height)]
+        var result = picture
+        for (start, side) in axes where picture[keyPath: side] < area[keyPath: side] {
+            let before = first[keyPath: start] - picture[keyPath: start]
+            let after = picture[keyPath: side] - first[keyPath: side] - before
+            guard min(before, after) > edgeError, abs(before - after) <= edgeError else { continue }
+            result[keyPath: start] = first[keyPath: start]
+            result[keyPath: side] = first[keyPath: side]
+        }
+        return result
     }
 }
 

@@ -42,6 +42,31 @@ package struct SceneView: Sendable, Hashable, Codable {
 }
 
 extension SceneView {
+    /// Replaces the assumed crops if other frames show that the picture is itself a crop of the models' input. Each becomes a
+    /// crop of the picture or of such a wider view, whichever is nearest in shape.
+    package static func completing(_ views: [SceneView], of frames: [Size], in scene: Size) -> [SceneView] {
+        let wider = zip(views, frames).filter { view, frame in
+            view.isRecognised && max(view.width, view.height) > notableDistortion
+                && !isNotable(view.distortion(of: frame, in: scene))
+        }
+        let known = [(whole, scene)] + wider
+        return zip(views, frames).map { view, frame in
+            func order(_ other: (view: SceneView, frame: Size)) -> [Double] {
+                let ratio = other.frame.aspectRatio / frame.aspectRatio
+                return [max(ratio, 1 / ratio), other.view.width, other.view.height, other.view.position]
+            }
+            guard !view.isRecognised,
+                let (nearest, size) = known.min(by: { order($0).lexicographicallyPrecedes(order($1)) })
+            else { return view }
+            let crop = SceneView(.crop, of: size, for: frame)
+            return SceneView(
+                width: nearest.width * crop.width, height: nearest.height * crop.height,
+                position: nearest.position, isRecognised: false)
+        }
+    }
+}
+
+extension SceneView {
     /// A view is taken up to this distance, a correlation of 0.88. A redrawn picture may resemble a wrong one more loosely.
     private static let largestDistance: Float = 0.5
     /// The least and the most of the picture's side that a squeezed rival may show.
@@ -97,14 +122,13 @@ extension SceneView {
             SceneView(width: height * shapes, height: height, position: position)
         }
         let central = closest(in: heights) { crop(height: $0) }
-        let atBorders = [0.0, 1].flatMap { position in [1, 1 / shapes].map { crop(height: $0, at: position) }
-        }
+        let offCentre = [1, 1 / shapes].map { height in closest(in: 0...1) { crop(height: height, at: $0) } }
         let squeezed = [
             closest(in: searchedSides) { SceneView(width: $0) },
             closest(in: searchedSides) { SceneView(height: $0) },
         ]
         // Most models crop the centre, so any other view has to fit much better.
-        let views = [(central, distance(central))] + (atBorders + squeezed).map { ($0, 1.5 * distance($0)) }
+        let views = [(central, distance(central))] + (offCentre + squeezed).map { ($0, 1.5 * distance($0)) }
         return views.min { $0.1 < $1.1 } ?? views[0]
     }
 }
