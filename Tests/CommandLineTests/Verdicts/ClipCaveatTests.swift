@@ -101,6 +101,41 @@ struct ClipCaveatTests {
         #expect(try !caveats(after: "\(run) --reference-offset \(number)").contains(caveat))
     }
 
+    @Test(arguments: [("set/images/%.png", "set/boxes/%.mkv"), ("set/%/first.png", "set/%/boxes.mkv")])
+    func controlVideosAreNoRealVideos(image: String, video: String) throws {
+        let box = RGBImage(
+            width: 32, height: 32, pixels: (0..<32 * 32 * 3).map { $0 < 1500 && $0 % 96 < 48 ? 255 : 0 })
+        for scene in scenes {
+            let picture = Data(PNGWriter.encode(scene.frame(0)))
+            try model.project.write(picture, to: image.replacing("%", with: scene.name))
+            try model.write(Array(repeating: box, count: 16), to: video.replacing("%", with: scene.name))
+            try model.write((0..<16).map(scene.frame), to: "truth/\(scene.name).mkv")
+        }
+        let run =
+            "sweep set --steps 1 --frames 4 --width 32 --height 32 --weights demo --metrics flicker,psnr,fid"
+        func scored(_ options: String) throws -> Int {
+            Set(try model.results("\(run) \(options)").aggregates.map(\.metric)).count
+        }
+        try model.project.run(run.components(separatedBy: " "), status: 64)
+        #expect(try scored("--reference-offset 0 --conditioning-frames 1") == 3)
+        #expect(try scored("--reference truth") == 3)
+        let unanswered = try model.results(
+            run.replacing("flicker,psnr,fid", with: "flicker,fid"), status: 2)
+        #expect(Set(unanswered.aggregates.map(\.metric)) == ["temporal_flickering"])
+    }
+
+    @Test func aQuestionThatSpreadsWithdrawsEarlierScores() throws {
+        // Only the last half of the real videos has another rate than the script's, which states no stride.
+        let scenes = (0..<6).map {
+            PanningScene("s\($0)", width: 32, height: 32, length: 50, rate: $0 < 3 ? 8 : 30)
+        }
+        let model = try PerfectModel(scenes: scenes, stride: 1)
+        try model.writeScript(declaring: "fps=8", folder: "(__import__('time').sleep(0.5) or 'perfect')")
+        let run = "sweep real --generator model.py --lossless --metrics flicker,psnr"
+        let first = try model.results(run, status: 2)
+        #expect(try first.aggregates == model.results(run, status: 2).aggregates)
+    }
+
     @Test func compressedVideosBesideLosslessOnes() throws {
         try model.project.write(
             "test_sets: [real]\nmodels: [consisti2v, perfect/]\noptions: {steps: 1, frames: 4}",

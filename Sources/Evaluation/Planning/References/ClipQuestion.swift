@@ -33,6 +33,8 @@ enum ClipQuestion: Sendable, Hashable {
     case otherTiming(Fit, current: Fit)
     /// This many frames at each end are copies of the reference frames. The model may have been given them.
     case copies(leading: Int?, trailing: Int?, skipped: Int)
+    /// Most of the test set's videos do not begin like their input images, so they may be control signals.
+    case otherScenes(example: String)
 }
 
 // Derives a question from comparing the pixels of some videos with their reference videos.
@@ -184,6 +186,14 @@ extension ClipQuestion {
         case .otherTiming(let fit, let current):
             return "the frames fit the reference videos at \(fit.text), not at \(current.text). Add "
                 + "\(fit.options(names)) if the model is meant to do that, or \(current.options(names)) to count it as an error"
+        case .otherScenes(let example):
+            let start = [
+                Self.option(.referenceOffset, "N", names), Self.option(.conditioningFrames, "1", []),
+            ]
+            return
+                "most videos of the test set, such as that of \(example), do not begin like their input images. If they "
+                + "are masks or other controls, name the real videos with --reference, or choose other --metrics. If they "
+                + "are real, add \(start.joined(separator: " ")), where frame N (or else 0) is the input image"
         case .copies(let leading, let trailing, let skipped):
             var ends: [String] = []
             var given: [String] = []

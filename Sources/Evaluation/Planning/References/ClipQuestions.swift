@@ -58,6 +58,9 @@ package struct ClipQuestions: Sendable, Equatable {
     )
         throws -> OpenQuestion?
     {
+        if let sample = pairs.unrelatedSample, !pairs.alignment[videos[0].pair.address].isOffsetStated {
+            return OpenQuestion(question: .otherScenes(example: sample), affectsSets: pairs.areReferenceSet)
+        }
         let witnesses = try witnesses(among: videos, in: pairs, &reader)
         let matchesLength = pairs.fitting.matchesLength
         let withUnknownStride = videos.map(\.pair).filter {
@@ -114,6 +117,15 @@ package struct ClipQuestions: Sendable, Equatable {
                 rateRatio: plan.rateRatio(for: video.pair))
         }
         return witnesses.compactMap(\.self)
+    }
+
+    /// Whether the test set's videos may be no real videos at all.
+    var doubtsRealVideos: Bool {
+        openQuestions.values.contains { if case .otherScenes = $0.question { true } else { false } }
+    }
+
+    package func isSame(as other: ClipQuestions, forVariant variantIndex: Int) -> Bool {
+        openQuestions[variantIndex] == other.openQuestions[variantIndex]
     }
 
     func isOpen(for video: PlannedFrames.Address) -> Bool {

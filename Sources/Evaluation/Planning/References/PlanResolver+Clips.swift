@@ -61,9 +61,8 @@ extension PlanResolver {
         var checkedPairs: VideoPairs?
         if readsPairs || (readsClips && mayCutSet) {
             checkedPairs = try VideoPairs(
-                sources.matching, ownCuts: cuts, for: sources.samples, in: testSet, hash: testSetHash,
-                configuration,
-                frames)
+                sources.matching, ownCuts: cuts, unrelatedSample: links.exampleOfUnrelatedVideos(),
+                for: sources.samples, in: testSet, hash: testSetHash, configuration, frames)
         }
         if readsPairs, let checkedPairs { frames.holdReferenceFrames(of: checkedPairs.alignment) }
         try checkedPairs?.questions.requireAnswers(
@@ -71,9 +70,10 @@ extension PlanResolver {
         if cuts == nil, let checkedPairs, checkedPairs.areReferenceSet, checkedPairs.areLinked {
             reference.thin(by: checkedPairs.stridesByTime(of: frames.videos))
         }
+        let checksStarts = readsClips && checkedPairs?.questions.doubtsRealVideos != true
         return PlannedClips(
             variants: variants, frames: frames, cuts: cuts?.cuts, reference: reference,
-            otherInputFrames: readsClips ? try links.samplesWithOtherInputFrame() : [],
+            otherInputFrames: checksStarts ? try links.samplesWithOtherInputFrame() : [],
             pairs: readsPairs ? checkedPairs : nil, checkedPairs: checkedPairs)
     }
 

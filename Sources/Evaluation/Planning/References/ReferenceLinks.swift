@@ -126,6 +126,20 @@ struct ReferenceLinks {
         }
     }
 
+    /// Returns a sample whose input image is unrelated to its video in the test set, if that holds for most. Names alone have
+    /// joined the two, and the video may be a mask or a trajectory. A stated reference is not doubted.
+    mutating func exampleOfUnrelatedVideos() throws -> String? {
+        let joined = samples.filter {
+            sources.testSetVideos[$0.id] != nil && $0.sample.image != nil
+                && $0.sample.row.origins[.reference] != .stated
+        }
+        let likenesses = try PlanningProgress.map(joined, "comparing first frame") { sample in
+            try files[sample.id].flatMap { try likeness(ofImageOf: sample, to: $0) }
+        }
+        let unrelated = zip(joined, likenesses).filter { $0.1 == .unrelated }.map(\.0.id)
+        return 2 * unrelated.count > likenesses.count { $0 != nil } ? unrelated.min() : nil
+    }
+
     /// The linked samples whose listed input image is not a frame at which their clips start.
     mutating func samplesWithOtherInputFrame() throws -> [String] {
         let starts = startFrames

@@ -87,6 +87,8 @@ package struct VideoPairs: Sendable {
     private let prescribed: TestSetProtocol?
     /// The rules for the clips if they are cut from the samples' own videos, and otherwise nil.
     let cuts: CutRules?
+    /// An example, if most input images are unrelated to the real videos that their names have given them.
+    let unrelatedSample: String?
 
     /// Matches each video with its reference video, aligns the two, and checks the alignment.
     ///
@@ -94,12 +96,14 @@ package struct VideoPairs: Sendable {
     ///   - ownCuts: the samples' own videos, if they are the references.
     ///   - hash: the test set's; making it reads every file of a data set.
     init(
-        _ matching: ClipMatching, ownCuts: CutPlanner.Result?, for samples: [Sample],
+        _ matching: ClipMatching, ownCuts: CutPlanner.Result?, unrelatedSample: String?,
+        for samples: [Sample],
         in testSet: any TestSet, hash: String,
         _ configuration: RunConfiguration, _ frames: FramePlanner
     ) throws {
         self.testSet = testSet
         self.hash = hash
+        self.unrelatedSample = unrelatedSample
         fitting = configuration.fitting
         cuts = ownCuts?.cuts.areCutAlready == true ? nil : ownCuts?.cuts
         prescribed = testSet.definition.clipStride == nil ? nil : testSet.protocolSettings

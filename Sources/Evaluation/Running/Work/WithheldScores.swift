@@ -20,7 +20,7 @@ final class WithheldScores {
     {
         guard !run.wasFinished else { return [] }
         let resolved = run.resolved
-        let previousReasons = reasons
+        let previous = (questions: questions, reasons: reasons)
         questions = try resolved.clipQuestions(with: runVideos, decoder: pipeline.reader.decoder) {
             try resolved.path(of: $0, in: run.store)
         }
@@ -29,7 +29,12 @@ final class WithheldScores {
             reasons[variantIndex] = questions.reason(ofVariant: variantIndex)
         }
 
-        let changed = Set(variantIndices.filter { reasons[$0] != previousReasons[$0] })
+        // The same question may have spread to further videos.
+        let changed = Set(
+            variantIndices.filter {
+                reasons[$0] != previous.reasons[$0]
+                    || !questions.isSame(as: previous.questions, forVariant: $0)
+            })
         for metric in resolved.plan.metrics {
             let videos = runVideos.filter {
                 changed.contains($0.variantIndex) && questions.withholds(metric, of: $0)
