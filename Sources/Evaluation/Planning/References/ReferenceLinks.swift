@@ -131,7 +131,7 @@ struct ReferenceLinks {
     mutating func exampleOfUnrelatedVideos() throws -> String? {
         let joined = samples.filter {
             sources.testSetVideos[$0.id] != nil && $0.sample.image != nil
-                && $0.sample.row.origins[.reference] != .stated
+                && ($0.sample.reference == nil || $0.sample.row.origins[.reference] == .name)
         }
         let likenesses = try PlanningProgress.map(joined, "comparing first frame") { sample in
             try files[sample.id].flatMap { try likeness(ofImageOf: sample, to: $0) }

@@ -118,6 +118,7 @@ extension FolderScan {
                 continue
             }
             samples[images[0]].reference = video
+            samples[images[0]].row.origins[.reference] = .name
             joined.append(video)
             samples[videos[0]].video = nil
             samples[videos[0]].image = nil
